@@ -222,6 +222,8 @@ pub(super) struct TypedSimulator<'a, S: Subject> {
     drawn: Rc<RefCell<Vec<DrawnTask>>>,
     simulation: Option<Simulation<S::Protocol, S::Client>>,
     checkers: Vec<(&'static str, HistoryCheckerOf<S>)>,
+    /// The properties whose checkers have seen the history of the current run.
+    checked: Vec<&'static str>,
     hash_seed: Option<u64>,
     restore_audit: Option<Rc<RefCell<RestoreAudit>>>,
 }
@@ -233,6 +235,7 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
             drawn: Rc::default(),
             simulation: None,
             checkers: Vec::new(),
+            checked: Vec::new(),
             hash_seed: None,
             restore_audit: None,
         }
@@ -389,6 +392,7 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         let admin = AdminWorkload::take_from(&mut inputs);
         let restore_check = inputs.restore_check.take();
         let mut setup = self.setup(inputs, admin);
+        self.checked.clear();
         self.restore_audit = None;
         // The constant condition spares other protocols the checker's code.
         if const { TwinChecker::<S::Protocol>::APPLIES && !S::RUNS_PROGRAMS }
@@ -542,7 +546,12 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
             Some(place) => self.checkers.swap_remove(place),
             None => new_checker::<S>(property).expect("the protocol has this property"),
         };
-        let result = checker.check(self.simulation().history(), limits);
+        let result = if place.is_some() && self.checked.contains(&name) {
+            checker.check_again(self.simulation().history(), limits)
+        } else {
+            self.checked.push(name);
+            checker.check(self.simulation().history(), limits)
+        };
         self.checkers.push((name, checker));
         result
     }

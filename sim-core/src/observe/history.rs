@@ -160,6 +160,11 @@ impl<O, R> History<O, R> {
         self.moments = 0;
     }
 
+    /// The number of invocations and completions so far.
+    pub(crate) const fn moments(&self) -> u64 {
+        self.moments
+    }
+
     fn moment(&mut self, time: Time) -> HistoryTimestamp {
         self.moments += 1;
         HistoryTimestamp { time, order: self.moments }

@@ -31,6 +31,10 @@ pub struct Checker<M: Model> {
     open: Vec<usize>,
     /// What the last evaluation verified.
     verified: Verified,
+    /// The length of the last history in invocations and completions, if it was linearizable.
+    accepted: Option<u64>,
+    /// For each key of that history, the index of one of its operations, and what its order has shown.
+    observed: Vec<(u32, Verified)>,
 }
 
 /// The result of one attempt to linearize a key.
@@ -67,6 +71,8 @@ impl<M: Model> Checker<M> {
             trials: SearchBuffers::default(),
             open: Vec::new(),
             verified: Verified::NOTHING,
+            accepted: None,
+            observed: Vec::new(),
         }
     }
 
@@ -86,7 +92,7 @@ impl<M: Model> Checker<M> {
         history: &History<M::Operation, M::Result>,
         should_continue: &dyn Fn() -> bool,
     ) -> Verdict {
-        self.check_keys(history.operations(), should_continue, &mut |_| {})
+        self.check_keys(history.operations(), None, should_continue, &mut |_| {})
     }
 
     /// Returns the indexes of a history's operations in an order that is consistent with the model and real time, or
@@ -110,7 +116,7 @@ impl<M: Model> Checker<M> {
     ) -> Option<Vec<usize>> {
         // Each operation takes effect as soon as it and its predecessors on the same key have been invoked.
         let mut instants = Vec::new();
-        let verdict = self.check_keys(history.operations(), should_continue, &mut |order| {
+        let verdict = self.check_keys(history.operations(), None, should_continue, &mut |order| {
             let mut instant = 0;
             for &position in order {
                 instant = history.operations()[position as usize].invoked.order.max(instant);
@@ -122,14 +128,15 @@ impl<M: Model> Checker<M> {
         (verdict == Verdict::Linearizable).then(|| order.collect())
     }
 
-    /// Checks every key, and passes the order of each linearizable one to `on_order`.
+    /// Checks every key, or `only` those in a sorted list, and passes the order of each linearizable one to `on_order`.
     fn check_keys(
         &mut self,
         operations: &[Operation<M::Operation, M::Result>],
+        only: Option<&[M::Key]>,
         should_continue: ContinueCallback<'_>,
         on_order: &mut dyn FnMut(&[u32]),
     ) -> Verdict {
-        self.partition.split::<M>(operations);
+        self.partition.split::<M>(operations, only);
         let mut open = std::mem::take(&mut self.open);
         open.clear();
         open.extend(0..self.partition.len());
@@ -291,22 +298,27 @@ impl<M: Model> Checker<M> {
         };
         Attempt::Violated(Box::new(explain::<M>(key, operations, &window, conflict)))
     }
-}
 
-impl<M: Model> HistoryChecker<M::Operation, M::Result> for Checker<M> {
-    fn check(
+    /// Checks every key, or `only` those in a sorted list. `self.observed` must have the counts of all other keys.
+    fn evaluate(
         &mut self,
         history: &History<M::Operation, M::Result>,
+        only: Option<&[M::Key]>,
         limits: CheckLimits<'_>,
     ) -> PropertyResult {
         let (own, budget) = (self.budget, limits.configurations.unwrap_or(self.budget));
         self.budget = budget;
         let operations = history.operations();
-        let mut verified = observed::attempts::<M>(operations);
-        let verdict = self.check_keys(operations, limits.should_continue, &mut |order| {
+        let mut by_key = std::mem::take(&mut self.observed);
+        let verdict = self.check_keys(operations, only, limits.should_continue, &mut |order| {
+            let mut verified = Verified::NOTHING;
             observed::count::<M>(operations, order, &mut verified);
+            by_key.extend(order.first().map(|first| (*first, verified)));
         });
-        self.verified = verified;
+        self.verified = observed::attempts::<M>(operations);
+        by_key.iter().for_each(|(_, verified)| self.verified += *verified);
+        self.observed = by_key;
+        self.accepted = (verdict == Verdict::Linearizable).then(|| history.moments());
         self.budget = own;
         match verdict {
             Verdict::Linearizable => PropertyResult::Held,
@@ -322,6 +334,40 @@ impl<M: Model> HistoryChecker<M::Operation, M::Result> for Checker<M> {
                 ),
             ),
         }
+    }
+}
+
+impl<M: Model> HistoryChecker<M::Operation, M::Result> for Checker<M> {
+    fn check(
+        &mut self,
+        history: &History<M::Operation, M::Result>,
+        limits: CheckLimits<'_>,
+    ) -> PropertyResult {
+        self.observed.clear();
+        self.evaluate(history, None, limits)
+    }
+
+    /// Linearizability is local, so a key keeps its verdict until one of its operations begins or ends.
+    fn check_again(
+        &mut self,
+        history: &History<M::Operation, M::Result>,
+        limits: CheckLimits<'_>,
+    ) -> PropertyResult {
+        let Some(accepted) = self.accepted else {
+            return HistoryChecker::check(self, history, limits);
+        };
+        let operations = history.operations();
+        let later = operations.iter().filter(|it| it.ended.unwrap_or(it.invoked).order > accepted);
+        let mut touched = Vec::new();
+        for key in later.map(|operation| M::key(&operation.request)) {
+            if let Err(index) = touched.binary_search(&key) {
+                touched.insert(index, key);
+            }
+        }
+        self.observed.retain(|(index, _)| {
+            touched.binary_search(&M::key(&operations[*index as usize].request)).is_err()
+        });
+        self.evaluate(history, Some(&touched), limits)
     }
 
     fn verified(&self, _: &History<M::Operation, M::Result>) -> Option<Verified> {

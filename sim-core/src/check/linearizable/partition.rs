@@ -33,10 +33,12 @@ impl<K> Default for EventsByKey<K> {
 
 impl<K: Ord> EventsByKey<K> {
     /// Splits a history by key, replacing the previous contents of `self`. Refused operations and reads without a
-    /// result are omitted, because they cannot affect the verdict.
+    /// result are omitted, because they cannot affect the verdict. So are the keys that are missing from the sorted list
+    /// `only`, if there is one.
     pub(super) fn split<M: Model<Key = K>>(
         &mut self,
         operations: &[Operation<M::Operation, M::Result>],
+        only: Option<&[K]>,
     ) {
         self.keys.clear();
         self.moments.clear();
@@ -49,7 +51,11 @@ impl<K: Ord> EventsByKey<K> {
                 Outcome::Unknown => None,
                 Outcome::Ok(_) => operation.ended,
             };
-            let row = self.row(M::key(&operation.request));
+            let key = M::key(&operation.request);
+            if only.is_some_and(|only| only.binary_search(&key).is_err()) {
+                continue;
+            }
+            let row = self.row(key);
             self.put(operation.invoked.order, Event::Invoked(position), row);
             if let Some(returned) = returned {
                 self.put(returned.order, Event::Returned(position), row);

@@ -118,6 +118,7 @@ impl SearchPlan {
 
     /// Returns the required operations that are pending at the given return event. The first element is the operation
     /// that is returning.
+    #[inline]
     pub(super) fn open(&self, event: usize) -> &[PendingOperation] {
         let end = self.returns.get(event + 1).map_or(self.open.len(), |next| next.open as usize);
         &self.open[self.returns[event].open as usize..end]
@@ -141,6 +142,7 @@ impl SearchPlan {
 
     /// Like [`observers`](Self::observers), but only includes operations that were invoked before the given return
     /// event.
+    #[inline]
     pub(super) fn observers_at(&self, event: usize) -> &[u32] {
         let end = self.returns[event].optional;
         &self.observers[..self.observers.partition_point(|&position| position < end)]
@@ -169,6 +171,7 @@ impl SearchPlan {
         self.optional.len().div_ceil(64)
     }
 
+    #[inline]
     fn begin(&mut self, operation: u32) {
         let slot = self.free.pop().unwrap_or_else(|| {
             self.slots += 1;
@@ -195,20 +198,26 @@ impl SearchPlan {
         });
     }
 
+    #[inline]
     fn finish(&mut self, operation: u32) {
         let Some(index) = self.running.iter().position(|open| open.operation == operation) else {
             return; // The operation is ignored, or optional.
         };
-        let due = self.running.remove(index);
+        // Most operations overlap with no other on their key, and even an empty copy costs a call.
+        let is_alone = self.running.len() == 1;
+        let due = if is_alone { self.running.swap_remove(0) } else { self.running.remove(index) };
         let (optional, open) = (to_u32(self.optional.len()), to_u32(self.open.len()));
         self.returns.push(ReturnEvent { operation, slot: due.slot, optional, open });
         self.open.push(due);
-        self.open.extend_from_slice(&self.running);
+        if !is_alone {
+            self.open.extend_from_slice(&self.running);
+        }
         self.free.push(due.slot);
     }
 }
 
 /// Converts an index to `u32` for compact storage. Panics if it does not fit.
+#[inline]
 pub(super) fn to_u32(position: usize) -> u32 {
     u32::try_from(position).expect("fewer than 2^32 operations and configurations")
 }

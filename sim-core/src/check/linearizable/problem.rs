@@ -31,6 +31,7 @@ pub(super) struct CandidateOperation {
 impl CandidateOperation {
     /// Returns whether this operation can be linearized next, given that the operations in the bit set `placed`, and
     /// `more` if present, have already been linearized.
+    #[inline]
     pub(super) fn is_available(self, placed: &[u64], more: Option<Self>) -> bool {
         let placed = |bit| contains_bit(placed, bit) || more.is_some_and(|more| more.bit == bit);
         !placed(self.bit) && self.duplicate_of.is_none_or(placed)
@@ -84,6 +85,7 @@ impl<'a, M: Model> SearchInput<'a, M> {
 
     /// Returns the state after applying a candidate. Returns `None` if a required operation would not produce its
     /// recorded result, or if an optional operation would have no effect.
+    #[inline(always)]
     pub(super) fn after(&self, state: &M::State, choice: CandidateOperation) -> Option<M::State> {
         if choice.required {
             return self.apply_required(state, choice.operation);
@@ -94,6 +96,7 @@ impl<'a, M: Model> SearchInput<'a, M> {
 
     /// Applies a required operation to `state` and returns the new state, or `None` if the operation's result differs
     /// from the result recorded in the history.
+    #[inline(always)]
     pub(super) fn apply_required(&self, state: &M::State, operation: u32) -> Option<M::State> {
         let (after, result) = self.apply(state, operation);
         match &self.get(operation).outcome {

@@ -42,8 +42,14 @@ struct Checker<Q: Routed, R: Routed> {
     verified: Verified,
 }
 
-impl<Q: Routed, R: Routed> HistoryChecker<Q, R> for Checker<Q, R> {
-    fn check(&mut self, history: &History<Q, R>, limits: CheckLimits<'_>) -> PropertyResult {
+impl<Q: Routed, R: Routed> Checker<Q, R> {
+    /// `is_continued` says whether the history continues that of the previous call.
+    fn check_parts(
+        &mut self,
+        history: &History<Q, R>,
+        limits: CheckLimits<'_>,
+        is_continued: bool,
+    ) -> PropertyResult {
         self.verified = Verified::NOTHING;
         let registers = history.project(|it| it.route().left(), |it| it.route().left());
         let lists = history.project(|it| it.route().right(), |it| it.route().right());
@@ -51,13 +57,28 @@ impl<Q: Routed, R: Routed> HistoryChecker<Q, R> for Checker<Q, R> {
             (Ok(registers), Ok(lists)) => (registers, lists),
             (Err(mismatch), _) | (_, Err(mismatch)) => return wrong_kind(mismatch).into(),
         };
-        let results = (self.registers.check(&registers, limits), self.lists.check(&lists, limits));
+        let results = if is_continued {
+            (self.registers.check_again(&registers, limits), self.lists.check_again(&lists, limits))
+        } else {
+            (self.registers.check(&registers, limits), self.lists.check(&lists, limits))
+        };
         self.verified += self.registers.verified(&registers).unwrap_or_default();
         self.verified += self.lists.verified(&lists).unwrap_or_default();
         match results {
             (PropertyResult::Held, result) | (_, result @ PropertyResult::Violated(_)) => result,
             (result, _) => result,
         }
+    }
+}
+
+impl<Q: Routed, R: Routed> HistoryChecker<Q, R> for Checker<Q, R> {
+    fn check(&mut self, history: &History<Q, R>, limits: CheckLimits<'_>) -> PropertyResult {
+        self.check_parts(history, limits, false)
+    }
+
+    /// After a reply of the wrong kind, the parts have not seen this history. But that reply is then found again.
+    fn check_again(&mut self, history: &History<Q, R>, limits: CheckLimits<'_>) -> PropertyResult {
+        self.check_parts(history, limits, true)
     }
 
     fn verified(&self, _: &History<Q, R>) -> Option<Verified> {

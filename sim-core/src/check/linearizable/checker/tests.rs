@@ -170,7 +170,7 @@ fn no_operations_of_a_linearizable_history_are_contradictory() {
             seed,
         );
         let operations = history.operations();
-        partition.split::<RegisterModel>(operations);
+        partition.split::<RegisterModel>(operations, None);
         let (key, events) = partition.get(0);
         for event in events {
             if let Event::Returned(due) = *event {
@@ -202,7 +202,7 @@ fn the_search_finds_an_order_with_twins_if_and_only_if_it_does_without() {
             seed,
         );
         let operations = history.operations();
-        partition.split::<RegisterModel>(operations);
+        partition.split::<RegisterModel>(operations, None);
         let (key, events) = partition.get(0);
         plan.build::<RegisterModel>(events, operations, InclusionRequirement::of);
         let start =
@@ -219,4 +219,31 @@ fn the_search_finds_an_order_with_twins_if_and_only_if_it_does_without() {
         found[usize::from(without)] += 1;
     }
     assert!(found.iter().all(|&often| often > 100), "{found:?}");
+}
+
+#[test]
+fn a_continued_history_is_only_searched_on_the_keys_that_changed() {
+    let (mut history, limits) = (History::default(), CheckLimits::default());
+    for key in 0..3 {
+        record(&mut history, HistoryParameters { key, length: 50, ..PLAIN }, key.into());
+    }
+    let pending = RequestId { client: ClientId(20), number: 1 };
+    history.invoke(pending, Request::Get(1), Time::ZERO);
+    let mut checker = Checker::<RegisterModel>::new(10_000);
+    assert_eq!(HistoryChecker::check(&mut checker, &history, limits), PropertyResult::Held);
+
+    let write = RequestId { client: ClientId(21), number: 1 };
+    history.invoke(write, Request::Put(2, 77), Time::ZERO);
+    history.complete(write.client, Outcome::Ok(Reply::Done(true)), Time::ZERO);
+    assert_eq!(checker.check_again(&history, limits), PropertyResult::Held);
+    assert_eq!(checker.partition.len(), 1);
+    let mut fresh = Checker::<RegisterModel>::new(10_000);
+    assert_eq!(HistoryChecker::check(&mut fresh, &history, limits), PropertyResult::Held);
+    assert_eq!(checker.verified, fresh.verified);
+
+    // This read began before the first check, and returns a value that nobody has written.
+    history.complete(pending.client, Outcome::Ok(Reply::Value(Some(999))), Time::ZERO);
+    for _ in 0..2 {
+        assert!(matches!(checker.check_again(&history, limits), PropertyResult::Violated(_)));
+    }
 }
