@@ -24,10 +24,8 @@ use std::sync::{Mutex, PoisonError};
 
 use sim_core::NodeId;
 use sim_core::internal::check::builtin;
-use sim_core::internal::client::ScriptedTask;
 use sim_core::internal::engine::{
-    PropertyKind, ProtocolMetadata, RequiredProperty, ResultId, RunInputs, Simulator, TaskSource,
-    ValueStore,
+    PropertyKind, ProtocolMetadata, RequiredProperty, RunInputs, Simulator, TaskSource, ValueStore,
 };
 use sim_core::internal::id::TaskId;
 use sim_core::internal::plan::RequestPacing;
@@ -35,6 +33,7 @@ use sim_core::internal::report::Warning;
 use sim_core::internal::schedule::{DecisionSchedule, ScheduledDecision};
 use tracing::Level;
 
+use self::late_clients::Line;
 pub(crate) use self::start::RunSetup;
 use crate::measures::measure::{MeasuredQuantity, QuantityKind};
 use crate::process::watch;
@@ -59,6 +58,10 @@ pub struct RunnableScenario {
     pub(crate) relies_on_variations: bool,
     /// The scripted operations of each client.
     listed: Vec<Vec<TaskId>>,
+    /// The lines of the script that the engine sends.
+    engine_lines: Vec<Line>,
+    /// Those that have `late_client`.
+    late_lines: Vec<Line>,
 }
 
 impl RunnableScenario {
@@ -70,6 +73,12 @@ impl RunnableScenario {
         let metadata = sim_scenario::with_declared_names(metadata, &*values);
         let asks = scenario.asks.iter();
         let listed = asks.map(|asks| asks.iter().map(|ask| ask.task).collect()).collect();
+        let lines = |is_late: bool| {
+            let lines = scenario.script.iter().enumerate();
+            let lines = lines.filter(|(index, _)| scenario.late_lines.contains(index) == is_late);
+            lines.map(|(_, line)| line.clone()).collect()
+        };
+        let (engine_lines, late_lines) = (lines(false), lines(true));
         Self {
             scenario,
             values,
@@ -77,6 +86,8 @@ impl RunnableScenario {
             seeds_hash_maps: false,
             relies_on_variations: false,
             listed,
+            engine_lines,
+            late_lines,
         }
     }
 
@@ -157,7 +168,7 @@ impl RunnableScenario {
         let cluster = configs.cluster(plan.nodes).with_regions(&plan.network.regions.of);
         let mut inputs = RunInputs::new(seed, plan, cluster);
         inputs.upgrades = configs.upgrades().to_vec();
-        inputs.script = self.script_lines(false).cloned().collect();
+        inputs.script.clone_from(&self.engine_lines);
         inputs.script.extend(generated.into_iter().map(|(line, _)| line));
         inputs.script.sort_by_key(|line| line.at);
         inputs.client_expectations.clone_from(&self.scenario.client_expectations);
@@ -181,13 +192,6 @@ impl RunnableScenario {
         inputs.plan.reply_within = limit(builtin::REPLY).filter(|_| must_serve);
         inputs.restore_check.clone_from(&self.scenario.restore_check);
         inputs
-    }
-
-    /// Returns the lines of the script that have `late_client`, or those that do not.
-    fn script_lines(&self, is_late: bool) -> impl Iterator<Item = &ScriptedTask<TaskId, ResultId>> {
-        let CompiledScenario { script, late_lines, .. } = &self.scenario;
-        let lines = script.iter().enumerate();
-        lines.filter(move |(index, _)| late_lines.contains(index) == is_late).map(|(_, line)| line)
     }
 
     /// Returns the decisions that the scenario specifies rather than leaving to chance. These are the entries in its
@@ -325,7 +329,7 @@ impl RunnableScenario {
 
     /// The number of clients, including one for each node that the script submits requests to.
     pub(crate) fn clients(&self) -> u32 {
-        let late = BTreeSet::from_iter(self.script_lines(true).map(|line| line.through));
+        let late = BTreeSet::from_iter(self.late_lines.iter().map(|line| line.through));
         self.local_clients().end.saturating_add(u32::try_from(late.len()).unwrap_or(u32::MAX))
     }
 
@@ -350,7 +354,7 @@ impl RunnableScenario {
         if self.scenario.generates_requests() {
             return (0..).map(NodeId).take(self.names().iter().count()).collect();
         }
-        self.script_lines(false).map(|line| line.through).collect()
+        self.engine_lines.iter().map(|line| line.through).collect()
     }
 
     /// Returns the quantities to measure. Their theoretical values are omitted if the scenario randomises its

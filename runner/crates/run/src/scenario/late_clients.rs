@@ -31,7 +31,7 @@ use sim_core::{ClientId, Duration, MachineId, NodeId, Time};
 
 use crate::choices::chained::chained;
 
-type Line = ScriptedTask<TaskId, ResultId>;
+pub(super) type Line = ScriptedTask<TaskId, ResultId>;
 
 /// The lines with `late_client` of one run.
 pub(crate) struct LateScript {
@@ -52,9 +52,9 @@ impl DecisionHook for LateClients {
 }
 
 impl LateScript {
-    pub(super) fn new(lines: impl Iterator<Item = Line>) -> Option<Self> {
-        let lines = VecDeque::from_iter(lines);
-        (!lines.is_empty()).then(|| Self { lines, clients: Rc::default() })
+    #[inline]
+    pub(super) fn new(lines: &[Line]) -> Option<Self> {
+        (!lines.is_empty()).then(|| Self { lines: lines.to_vec().into(), clients: Rc::default() })
     }
 
     /// Makes the run's clock stop at the time of each line. Switching to the seed that is in use has no other effect.

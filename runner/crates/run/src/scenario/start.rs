@@ -88,13 +88,14 @@ impl RunnableScenario {
     ) -> T {
         let _seed_guard = panics::enter_seed(seed);
         let mut attempt = || {
-            let drawn = self.scenario.draw(seed);
-            let slow_periods = drawn.slow_load.clone();
+            let mut drawn = self.scenario.draw(seed);
+            let ending = self.scenario.ending_of(&drawn, &self.metadata);
+            let slow_periods = std::mem::take(&mut drawn.slow_load);
             let mut setup = RunSetup {
-                ending: self.scenario.ending_of(&drawn, &self.metadata),
+                ending,
                 actions: drawn.actions.clone(),
                 inputs: self.inputs(seed, drawn),
-                late_script: LateScript::new(self.script_lines(true).cloned()),
+                late_script: LateScript::new(&self.late_lines),
                 schedule: self.schedule_with(&[]),
                 decider: None,
                 observer: None,
@@ -114,12 +115,12 @@ impl RunnableScenario {
                 script.prepare(&mut setup.inputs);
             }
             setup.inputs.plan.end = setup.inputs.plan.end.min(setup.cutoff);
-            let timing = setup.inputs.plan.timing.clone();
             simulation.begin(setup.inputs);
             if self.metadata.runs_programs
                 && let Some(run) = simulation.continuation()
                 && let Some(mut load) = Machines::of(run).load()
             {
+                let timing = run.plan().timing.as_ref();
                 load.rests = timing.map(|it| it.rests.clone()).unwrap_or_default();
                 (load.slow_periods, load.is_first_row) = (slow_periods, is_first_row);
             }
