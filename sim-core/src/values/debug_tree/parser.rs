@@ -30,7 +30,12 @@ struct Line<'a> {
 
 impl<'a> Line<'a> {
     fn of(line: &'a str) -> Self {
-        let text = line.trim_start();
+        // Most of a deep line is indentation, which `trim_start` would decode one character at a time.
+        let mut text = line;
+        while let Some(rest) = text.strip_prefix("    ") {
+            text = rest;
+        }
+        let text = text.trim_start();
         Self { indentation: line.len() - text.len(), text: text.trim_end() }
     }
 }

@@ -44,7 +44,9 @@ impl TextWithNodeIds {
         }
 
         let _restore = RestoreGuard(IS_MARKING.replace(true));
-        Self(fmt::format(arguments))
+        let mut text = Text(String::with_capacity(USUAL_LENGTH));
+        fmt::write(&mut text, arguments).expect("a `Debug` or `Display` implementation has failed");
+        Self(text.0)
     }
 
     /// Returns the text with each node ID replaced by its name.
@@ -54,7 +56,8 @@ impl TextWithNodeIds {
             return self.0;
         }
         let mut parts = self.0.split(OPEN);
-        let mut text = String::from(parts.next().unwrap_or_default());
+        let mut text = String::with_capacity(self.0.len());
+        text.push_str(parts.next().unwrap_or_default());
         for part in parts {
             let marked = part.strip_prefix('n').and_then(|part| part.split_once(CLOSE));
             match marked.and_then(|(number, rest)| Some((number.parse().ok()?, rest))) {
@@ -65,6 +68,23 @@ impl TextWithNodeIds {
             }
         }
         text
+    }
+}
+
+/// Room for most requests and replies, which would otherwise be reallocated twice.
+const USUAL_LENGTH: usize = 24;
+
+/// Collects formatted text. `{:#?}` writes mostly indentation and separators, which this copies without a call.
+struct Text(String);
+
+impl fmt::Write for Text {
+    fn write_str(&mut self, piece: &str) -> fmt::Result {
+        match piece {
+            "    " => self.0.push_str("    "),
+            ",\n" => self.0.push_str(",\n"),
+            _ => self.0.push_str(piece),
+        }
+        Ok(())
     }
 }
 

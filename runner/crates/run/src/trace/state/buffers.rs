@@ -9,7 +9,7 @@ const SHOWN_ITEMS: usize = 4;
 
 /// Replaces each long list of numbers below 256 with one line, such as `[0, 7, 0, 0, … 1200 items, hash 9e3779b1]`.
 pub(crate) fn with_short_buffers(printed: &str) -> String {
-    let mut short = String::new();
+    let mut short = String::with_capacity(printed.len());
     for part in printed.split_inclusive(']') {
         let abbreviated = part.rsplit_once('[').and_then(|(before, items)| {
             Some((before, abbreviation(items.strip_prefix('\n')?.strip_suffix(']')?)?))
@@ -25,6 +25,10 @@ pub(crate) fn with_short_buffers(printed: &str) -> String {
 fn abbreviation(items: &str) -> Option<String> {
     const FNV_OFFSET: u32 = 0x811c_9dc5;
     const FNV_PRIME: u32 = 0x0100_0193;
+    let shortest_line = items.bytes().take_while(|byte| *byte == b' ').count() + "0,\n".len();
+    if items.len() <= MAX_ITEMS * shortest_line {
+        return None;
+    }
     let (mut count, mut number, mut hash) = (0, 0, FNV_OFFSET);
     // Tests are usually not optimised, and an iterator would then cost a call for each byte.
     let mut rest = items.as_bytes();
