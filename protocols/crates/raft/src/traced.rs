@@ -151,7 +151,7 @@ impl StateReconstructor<Raft<Store>> for TracedCluster {
         name: &dyn Fn(NodeId) -> String,
     ) -> Vec<TraceEvent> {
         self.add(node);
-        let before = std::mem::replace(&mut self.nodes[node.index()].0, state.clone());
+        let before = &mut self.nodes[node.index()].0;
         let mut events = Vec::new();
         let (mut led, mut committed) = (before.is_leader(), before.commit);
         if has_restarted {
@@ -174,6 +174,7 @@ impl StateReconstructor<Raft<Store>> for TracedCluster {
         if state.commit != committed {
             events.push(TraceEvent::Commit { index: state.commit });
         }
+        before.copy_logged_state(state);
         events
     }
 }
@@ -189,6 +190,25 @@ impl TracedCluster {
 }
 
 impl Raft<Store> {
+    /// Copies what events describe. A clone of the whole log after every step would take quadratic time.
+    fn copy_logged_state(&mut self, other: &Self) {
+        (self.term, self.vote, self.commit) = (other.term, other.vote, other.commit);
+        if self.is_leader() != other.is_leader() {
+            self.role = other.role.clone();
+        }
+        let same = end_of_common_prefix(&self.log, &other.log);
+        if self.log.base() != other.log.base()
+            || self.log.digest_at(same) != other.log.digest_at(same)
+        {
+            self.log = other.log.clone();
+            return;
+        }
+        self.log.truncate(same.next());
+        for entry in other.log.entries_after(same) {
+            self.log.append(entry.clone());
+        }
+    }
+
     /// If `term` differs from the current term, switches to it, clears the vote and becomes a follower.
     fn enter(&mut self, term: Term) {
         if term != self.term {
@@ -207,6 +227,16 @@ fn entry(term: Term, value: Option<&str>) -> Entry<store::Command> {
     Entry::new(term, action)
 }
 
+/// Returns the last index up to which two logs agree, or the base of `now` if that is later.
+fn end_of_common_prefix(before: &Log<store::Command>, now: &Log<store::Command>) -> Index {
+    let base = now.base().index;
+    let mut same = before.last().index.min(now.last().index).max(base);
+    while same > base && before.digest_at(same) != now.digest_at(same) {
+        same = same.previous();
+    }
+    same
+}
+
 /// Returns the events that turn the log `before` into `now`.
 fn changes(before: &Log<store::Command>, now: &Log<store::Command>) -> Vec<TraceEvent> {
     let mut events = Vec::new();
@@ -217,11 +247,7 @@ fn changes(before: &Log<store::Command>, now: &Log<store::Command>) -> Vec<Trace
     if now.base() != before.base() {
         events.push(TraceEvent::Snapshot { index, term });
     }
-    // Find the end of the common prefix.
-    let mut same = before.last().index.min(now.last().index).max(index);
-    while same > index && before.digest_at(same) != now.digest_at(same) {
-        same = same.previous();
-    }
+    let same = end_of_common_prefix(before, now);
     if before.last().index > same && now.last().index == same && before.contains(now.base()) {
         events.push(TraceEvent::Truncate { index: same.next() });
     }
