@@ -261,7 +261,7 @@ step_learn() {
             skip "the exercises in Python as Linux programs: this machine cannot run those"
         fi
         lint_python runner/learn/python/bundle.py
-        lint_python sim-core/benches/compare.py
+        lint_python sim-core/benches/*.py
         local learn=(learn)
         is_nightly || learn+=(same-id)
         if has_python; then
