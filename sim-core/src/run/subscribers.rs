@@ -18,8 +18,8 @@ impl UnobservedChanges {
     pub(crate) const NEW_PROCESS: Self = Self { digests: [0; MAX_ASPECTS], due: CheckerSet::EVERY };
 }
 
-/// The number of invariants, and of liveness checkers, whose subscriptions are used. Any others observe every step.
-const TRACKED: usize = 32;
+/// The largest number of invariants, and of liveness checkers, whose subscriptions can be used.
+pub(crate) const TRACKED: usize = 32;
 
 /// A set of checkers. The lower half has a bit for each invariant, and the upper half for each liveness checker.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -27,6 +27,10 @@ pub(crate) struct CheckerSet(u64);
 
 impl CheckerSet {
     const EVERY: Self = Self(u64::MAX);
+
+    pub(crate) const fn is_empty(self) -> bool {
+        self.0 == 0
+    }
 
     pub(crate) const fn invariant(position: usize) -> Self {
         Self(if position < TRACKED { 1 << position } else { 0 })
@@ -44,17 +48,17 @@ impl CheckerSet {
         mut visit: impl FnMut(&mut T) -> Option<R>,
     ) -> Option<R> {
         // A plain loop is cheaper than a scan of the bits, and is all that a protocol without subscriptions needs.
-        let (mut bits, untracked) = match self.0 as u32 {
-            u32::MAX => (0, 0),
-            bits => (bits, TRACKED),
-        };
+        let mut bits = self.0 as u32;
+        if bits == u32::MAX {
+            return invariants.iter_mut().find_map(visit);
+        }
         while bits != 0 {
             if let Some(found) = visit(&mut invariants[bits.trailing_zeros() as usize]) {
                 return Some(found);
             }
             bits &= bits - 1;
         }
-        invariants.get_mut(untracked..)?.iter_mut().find_map(visit)
+        None
     }
 
     /// Calls `visit` for each of the `invariants` in this set, in order.

@@ -321,8 +321,12 @@ impl NodeSet {
     #[must_use]
     #[inline]
     pub fn len(&self) -> usize {
-        let high: u32 = self.high.iter().map(|bits| bits.count_ones()).sum();
-        (self.low.count_ones() + high) as usize
+        self.low.count_ones() as usize + if self.high.is_empty() { 0 } else { self.high_len() }
+    }
+
+    #[cold]
+    fn high_len(&self) -> usize {
+        self.high.iter().map(|bits| bits.count_ones() as usize).sum()
     }
 
     /// Whether the set is empty.

@@ -20,7 +20,7 @@ impl<C: Clone + Hash> BatchCache<C> {
 
     /// Returns up to `most` entries starting at index `from`, like [`Log::batch`], but reuses the cached batch if
     /// possible. The entry at `from` must not have been discarded.
-    #[inline]
+    #[inline(always)]
     pub(super) fn get(&mut self, log: &Log<C>, from: Index, most: usize) -> Batch<C> {
         let end = Index(from.previous().0.saturating_add(most as u64));
         let Some(digest) = log.digest_at(end).filter(|_| most > 1) else {

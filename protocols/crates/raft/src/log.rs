@@ -214,7 +214,7 @@ impl<C> EntryContent<C> {
 
     /// Applies the entry's command, unless it is a duplicate. Returns the request ID and output if the command came
     /// from a client.
-    #[inline]
+    #[inline(always)]
     pub(super) fn apply<M: StateMachine<Command = C>>(
         &self,
         machine: &mut M,
@@ -330,6 +330,7 @@ impl<C> Log<C> {
 
 impl<C: Clone + Hash> Log<C> {
     /// Adds an entry at the end, and returns its index.
+    #[inline(always)]
     pub fn append(&mut self, entry: Entry<C>) -> Index {
         self.last = EntryId { term: entry.term, index: self.last.index.next() };
         self.digest = content(&(self.digest, &entry));

@@ -73,19 +73,19 @@ impl KeyQueue {
     pub(super) fn push(&mut self, key: u128) {
         if self.has_few {
             self.ladder.insert(key);
-        } else if self.wheel.is_some() {
-            self.push_with_wheel(key);
+        } else if let Some(wheel) = &mut self.wheel {
+            if !wheel.try_push(key) {
+                self.push_beside_wheel(key);
+            }
         } else {
             self.ladder.push(key);
         }
     }
 
     #[inline(never)]
-    fn push_with_wheel(&mut self, key: u128) {
-        if !self.wheel.as_mut().is_some_and(|wheel| wheel.try_push(key)) {
-            self.first_in_ladder = self.first_in_ladder.min(key);
-            self.ladder.push(key);
-        }
+    fn push_beside_wheel(&mut self, key: u128) {
+        self.first_in_ladder = self.first_in_ladder.min(key);
+        self.ladder.push(key);
     }
 
     /// Removes the smallest key, if its time is no later than `end`.

@@ -24,6 +24,7 @@ pub(super) enum FlushStatus {
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
+    #[inline(always)]
     pub(super) fn begin_flush(&mut self, machine: MachineId) -> FlushStatus {
         if self.nodes[machine.index()].disk.is_clean() {
             return FlushStatus::Over;
@@ -66,6 +67,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Draws the latency of the next sync. Also returns the index of the fault that slows the disk down, if there is one.
+    #[inline(always)]
     fn fsync_latency(&mut self, machine: MachineId) -> (Duration, Option<u32>) {
         self.state.counters.syncs += 1;
         let node = &mut self.nodes[machine.index()];
@@ -84,7 +86,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Completes a flush, and applies the effects that were waiting for it.
-    #[inline]
+    #[inline(always)]
     pub(super) fn durable(&mut self, machine: MachineId, incarnation: u32, upto: u64) {
         self.absorb(FingerprintTag::Durable, machine.0, upto);
         let node = &mut self.nodes[machine.index()];

@@ -82,6 +82,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Passes a request to the node's process.
+    #[inline(always)]
     pub(super) fn take_request(
         &mut self,
         from: ClientId,
@@ -93,7 +94,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if let Some(swap) = &mut self.state.swap {
             swap.requested(id, &request);
         }
-        if !self.input(to, || Input::Request { id, request }) {
+        // A node with files has to note the request first.
+        if const { P::DISK.files.is_none() } && self.takes_plain_step(to) {
+            self.plain_step(
+                to,
+                #[inline(always)]
+                |process, cx| process.on_request(cx, id, request),
+            );
+        } else if !self.observe_or_queue(to, || Input::Request { id, request }) {
             self.receiver_down((Endpoint::Client(from), Endpoint::Machine(to)));
         }
     }
