@@ -79,7 +79,9 @@ fn raft_passes_and_its_flaws_are_found() {
 
 #[test]
 fn every_seed_can_be_written_as_a_scenario_with_the_same_run() {
-    for (protocol, seeds) in [("raft", 20), ("registry", 20), ("ben_or", 5), ("mvcc", 5)] {
+    for (protocol, seeds) in
+        [("raft", 20), ("registry", 20), ("ben_or", 5), ("mvcc", 5), ("pbft", 8)]
+    {
         let source = source(protocol, &[]);
         (0..seeds).for_each(|seed| drop(check(&source, seed)));
     }

@@ -40,6 +40,27 @@ fn some_runs_are_partitioned_from_the_start_unless_partitions_are_configured() {
 }
 
 #[test]
+fn byzantine_protocols_get_rounds_if_they_tolerate_partitions() {
+    // Only the triggers of rounds wait for one particular occurrence of their event.
+    assert!(runs_with("nth:", "pbft", &[]) > 0);
+    for switch in ["swarm.faults.partition.every=1s", "swarm.faults.triggered=~"] {
+        assert_eq!(runs_with("nth:", "pbft", &[switch]), 0, "{switch}");
+    }
+    for protocol in ["raft", "bracha"] {
+        assert_eq!(runs_with("nth:", protocol, &[]), 0, "{protocol}");
+    }
+}
+
+#[test]
+fn colluding_nodes_only_have_the_listed_behaviours() {
+    let runs = |part, how| runs_with(part, "pbft", &[&format!("swarm.faults.byzantine.how={how}")]);
+    assert_eq!(runs("how: ", "[twins]"), runs("how: twins", "[twins]"));
+    assert!(runs("how: mute", "[mute]") > 0);
+    assert_eq!(runs("how: twins", "[mute]"), 0);
+    assert_eq!(runs_with("byzantine:", "pbft", &["swarm.faults.byzantine=~"]), 0);
+}
+
+#[test]
 fn a_ring_change_that_leaves_a_write_behind_is_found_without_a_read() {
     let path = crate::root().join("scenarios/dynamo/bootstrap_from_majority.yaml");
     let fails = |flaw| {

@@ -48,6 +48,8 @@ const GENERATORS: &[(&str, Generator)] = &[
     ("permanent crash", SwarmAll(generators::crash_permanently)),
     ("failovers", SwarmAll(generators::add_failovers)),
     ("shifting partitions", SwarmAll(generators::shift_partitions)),
+    ("collusion", SwarmAll(generators::collude)),
+    ("rounds", SwarmAll(generators::add_rounds)),
     ("silent clients", SwarmAll(generators::silence_clients)),
     ("administration", SwarmAll(generators::stop_admin_requests)),
     ("startup", SwarmAll(generators::leave_time_to_start)),

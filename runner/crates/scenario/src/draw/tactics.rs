@@ -7,11 +7,13 @@
 mod admin;
 mod aimed_crashes;
 mod calm_runs;
+mod collusion;
 mod failovers;
 mod final_reads;
 pub(super) mod generators;
 mod load;
 mod long_runs;
+mod rounds;
 mod shifting_partitions;
 mod single_faults;
 mod sole_loss;
@@ -25,6 +27,7 @@ use sim_core::internal::hash::content;
 use sim_core::internal::plan::Plan;
 use sim_core::internal::rng::RootRngKeys;
 use sim_core::internal::trigger::{REST, Trigger};
+use sim_core::protocol::MessageKindId;
 use sim_core::subject::{FaultClass, PermanentCrashTolerance};
 use sim_core::{Duration, MachineId, Time};
 use sim_yaml::Node;
@@ -46,7 +49,9 @@ use crate::draw::{ends, pick};
 use crate::model::durations::percent;
 use crate::model::preset::weight;
 use crate::model::settings::ScenarioSettings;
-use crate::model::swarm::{DiskFaultSettings, OutageSettings, Span, SwarmSettings};
+use crate::model::swarm::{
+    ByzantineSettings, DiskFaultSettings, OutageSettings, Span, SwarmSettings,
+};
 use crate::model::tree::at;
 
 /// The possible lengths of the random-fault phase in runs that only check safety, as percentages of the configured
@@ -93,6 +98,8 @@ pub(crate) struct SwarmRandomizer {
     may_silence_clients: bool,
     /// Whether some runs have [`shifting_partitions`].
     may_shift_partitions: bool,
+    /// Whether some runs have [`rounds`].
+    may_have_rounds: bool,
     workload: WorkloadVariations,
     substitutes: Substitutes,
     /// The role that [`failovers`] disrupt, or `None` if there are no such runs.
@@ -149,6 +156,8 @@ enum FaultStrategy {
     Failovers(&'static str),
     /// An otherwise healthy cluster has [`shifting_partitions`].
     ShiftingPartitions,
+    /// An otherwise healthy cluster has [`rounds`] of faults.
+    Rounds,
 }
 
 impl SwarmRandomizer {
@@ -176,12 +185,15 @@ impl SwarmRandomizer {
         let may_end_early = plans.into_iter().all(lacks);
         let startup = startup.unwrap_or(model.startup);
         let may_disrupt_anyone = !spares_nodes && startup.is_zero();
-        // Byzantine protocols gained nothing from runs that focus on one kind of fault.
         let may_focus = may_disrupt_anyone
-            && !model.tolerates(FaultClass::Byzantine)
             && swarm.as_ref().is_some_and(|swarm| swarm.triggers.is_some())
             && lacks(&["swarm", "faults", "triggered"])
             && lacks(&["swarm", "enable_chance"]);
+        let may_partition = may_focus
+            && swarm.as_ref().is_some_and(|swarm| swarm.partition.is_some())
+            && lacks(&["swarm", "faults", "partition"]);
+        // Byzantine protocols gain nothing from failovers and shifting partitions, and get rounds instead.
+        let is_byzantine = model.tolerates(FaultClass::Byzantine);
         let checks_history = (metadata.properties.iter())
             .any(|it| it.kind == PropertyKind::History && expect.checks(it.name));
         // The checkers of external programs take the last reads of a run to be those of a settled cluster.
@@ -193,11 +205,10 @@ impl SwarmRandomizer {
             && ["count", "rate", "until"].into_iter().all(|key| lacks(&["clients", key]));
         let substitutes = Substitutes::new(written, metadata);
         Self {
-            may_shift_partitions: may_focus
-                && swarm.as_ref().is_some_and(|swarm| swarm.partition.is_some())
-                && lacks(&["swarm", "faults", "partition"]),
+            may_shift_partitions: may_partition && !is_byzantine,
+            may_have_rounds: may_partition && is_byzantine,
             workload: WorkloadVariations::new(written, metadata, swarm.as_ref()),
-            leading_role: failovers::leading_role(metadata).filter(|_| may_focus),
+            leading_role: failovers::leading_role(metadata).filter(|_| may_focus && !is_byzantine),
             final_reads: (swarm.as_ref().filter(|_| may_read))
                 .and_then(|swarm| FinalReads::new(metadata, swarm, plan, &substitutes, values)),
             substitutes,
@@ -294,7 +305,7 @@ impl SwarmRandomizer {
 
     /// Chooses the kind of run. Where the scenario allows them, a quarter of the safety runs have [`failovers`], and a
     /// third have [`shifting_partitions`]. Three quarters of these focused runs end with [`final_reads`], as do a
-    /// quarter of the other safety runs.
+    /// quarter of the other safety runs. Half of the safety runs of a Byzantine protocol have [`rounds`].
     fn run_kind(&self, base: &Plan, seed: u64) -> RunKind<'_> {
         let mut draw = RootRngKeys::new(seed).swarm.about(content("kind")).draw();
         let sole_loss = self.sole_losses.as_ref().and_then(|losses| losses.of(seed));
@@ -310,12 +321,16 @@ impl SwarmRandomizer {
         let is_busy = has_seed(busy) && is_calm && safety_only;
         let faults = match (draw.below(12), self.leading_role) {
             _ if !safety_only || is_calm => FaultStrategy::Mixed,
+            (6.., _) if self.may_have_rounds => FaultStrategy::Rounds,
             (0..3, Some(role)) => FaultStrategy::Failovers(role),
             (8.., _) if self.may_shift_partitions => FaultStrategy::ShiftingPartitions,
             _ => FaultStrategy::Mixed,
         };
-        let reads =
-            safety_only && draw.below(4) < if faults == FaultStrategy::Mixed { 1 } else { 3 };
+        let quarters = match faults {
+            FaultStrategy::Mixed | FaultStrategy::Rounds => 1,
+            FaultStrategy::Failovers(_) | FaultStrategy::ShiftingPartitions => 3,
+        };
+        let reads = safety_only && draw.below(4) < quarters;
         let final_reads = self.final_reads.as_ref().filter(|_| reads);
         RunKind {
             safety_only,
@@ -438,9 +453,15 @@ impl SwarmRandomizer {
         if self.may_end_early {
             let whole = swarm.chaos.since(Time::ZERO);
             let startup = self.measured_start.unwrap_or(self.startup).min(whole);
-            // In longer runs of a healthy cluster, later writes hide as much damage as the additional faults cause.
-            let longest = if faults == FaultStrategy::Mixed { 100 } else { 50 };
-            let length = pick(&LENGTHS, draw).min(longest);
+            let length = match faults {
+                FaultStrategy::Mixed => pick(&LENGTHS, draw),
+                // In longer runs of a healthy cluster, later writes hide as much damage as the additional faults cause.
+                FaultStrategy::Failovers(_) | FaultStrategy::ShiftingPartitions => {
+                    pick(&LENGTHS, draw).min(50)
+                }
+                // A single round can take half of the phase.
+                FaultStrategy::Rounds => 100,
+            };
             let chaos = (startup + percent(whole - startup, length)).max(INSTANT);
             swarm.chaos = Time::ZERO + chaos;
             // Keep a short fault-free period at the end, so that damage from the last faults can be observed.
@@ -457,14 +478,30 @@ impl SwarmRandomizer {
 impl Tactics<'_> {
     /// Draws from this seed's ranges.
     pub(super) fn draw_from_ranges(&self) -> Plan {
-        let healthy = (self.kind.faults != FaultStrategy::Mixed)
-            .then(|| healthy(&self.swarm, &mut self.stream("network")));
+        let healthy = (self.kind.faults != FaultStrategy::Mixed).then(|| {
+            let mut swarm = healthy(&self.swarm, &mut self.stream("network"));
+            if self.kind.faults == FaultStrategy::Rounds {
+                rounds::simplify(&mut swarm, &mut self.stream("simplicity"));
+            }
+            swarm.corrupt.take_if(|_| self.collusion().is_some());
+            swarm
+        });
         let mut plan = healthy.as_ref().unwrap_or(&self.swarm).draw(&self.base, &self.keys);
         // Set this flag only after generating the faults, because `SwarmSettings::draw` would take it as permission to
         // inject more faults than the protocol tolerates.
         plan.safety_only |= self.kind.safety_only;
         self.randomizer.substitutes.apply(&mut plan, &mut self.stream("substitutes"));
         plan
+    }
+
+    /// Returns the settings of the run's [`collusion`], which replaces the usual Byzantine nodes in seven of eight runs with
+    /// [`rounds`].
+    fn collusion(&self) -> Option<&ByzantineSettings> {
+        self.swarm.corrupt.as_ref().filter(|settings| {
+            self.kind.faults == FaultStrategy::Rounds
+                && collusion::is_possible(settings)
+                && self.stream("has collusion").below(8) > 0
+        })
     }
 
     fn stream(&self, purpose: &str) -> KeyedRng {
@@ -544,6 +581,10 @@ fn healthy(swarm: &SwarmSettings, draw: &mut KeyedRng) -> SwarmSettings {
         return swarm;
     }
     SwarmSettings { latency: None, loss: None, duplicate: None, reorder: None, ..swarm }
+}
+
+fn message_kind(index: usize) -> MessageKindId {
+    MessageKindId(u8::try_from(index).unwrap_or(u8::MAX))
 }
 
 /// Builds a triggered partition between `machines` and the other nodes.

@@ -287,6 +287,13 @@ pub struct ByzantineSettings {
     pub late: Span<Duration>,
 }
 
+impl ByzantineSettings {
+    /// Returns how many of this many nodes may be Byzantine.
+    pub(crate) fn most_of(&self, nodes: u32) -> u32 {
+        self.at_most.iter().find(|(of, _)| *of == nodes).map_or(0, |(_, most)| nodes.min(*most))
+    }
+}
+
 /// Settings for random message priorities, which change a few times during a run. This is modelled on the PCT thread
 /// scheduler (Burckhardt et al. 2010, "A Randomized Scheduler with Probabilistic Guarantees of Finding Bugs").
 ///

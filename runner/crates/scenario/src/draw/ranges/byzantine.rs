@@ -16,9 +16,8 @@ impl SwarmSettings {
     pub(super) fn draw_byzantine(&self, plan: &mut Plan, draw: &mut KeyedRng) {
         let Some(settings) = &self.corrupt else { return };
         let nodes = plan.nodes;
-        let bound =
-            settings.at_most.iter().find(|(of, _)| *of == nodes).map_or(0, |(_, most)| *most);
-        let (bound, least) = (bound.min(nodes), settings.at_least.min(bound));
+        let bound = settings.most_of(nodes);
+        let least = settings.at_least.min(bound);
         let count = least + u32_below(draw, bound - least + 1);
         let mut honest: Vec<u32> = (0..nodes).collect();
         let mut is_collusion = false;

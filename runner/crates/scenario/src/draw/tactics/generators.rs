@@ -13,11 +13,12 @@ use sim_core::protocol::MessageKindId;
 use sim_core::subject::PermanentCrashTolerance;
 use sim_core::{Duration, MachineId, Time};
 
+use super::rounds::Rounds;
 use super::{
-    FaultStrategy, INSTANT, LONG_RUN, SwarmRandomizer, Tactics, apart, failovers, liveness_period,
-    load, shifting_partitions, sole_loss,
+    FaultStrategy, INSTANT, LONG_RUN, SwarmRandomizer, Tactics, apart, collusion, failovers,
+    liveness_period, load, message_kind, shifting_partitions, sole_loss,
 };
-use crate::draw::{Case, ends, pick};
+use crate::draw::{Case, ends, index_below, pick};
 use crate::model::durations::percent;
 
 /// In two thirds of the runs, adds up to six faults that are triggered by protocol events.
@@ -105,6 +106,20 @@ pub(crate) fn shift_partitions(tactics: &Tactics<'_>, run: &mut Case) {
     if tactics.kind.faults == FaultStrategy::ShiftingPartitions {
         let (latency, draw) = (tactics.randomizer.latency, &mut tactics.stream("partitions"));
         shifting_partitions::add(run, latency, tactics.swarm.clog.is_some(), draw);
+    }
+}
+
+pub(crate) fn collude(tactics: &Tactics<'_>, run: &mut Case) {
+    if let Some(settings) = tactics.collusion() {
+        collusion::add(settings, run, &mut tactics.stream("collusion"));
+    }
+}
+
+pub(crate) fn add_rounds(tactics: &Tactics<'_>, run: &mut Case) {
+    if tactics.kind.faults == FaultStrategy::Rounds {
+        let SwarmRandomizer { latency, messages, all_messages, .. } = *tactics.randomizer;
+        let rounds = Rounds { swarm: &tactics.swarm, latency, messages: (messages, all_messages) };
+        rounds.add(&mut run.plan, &mut tactics.stream("rounds"));
     }
 }
 
@@ -229,7 +244,7 @@ fn random_action(nodes: u32, draw: &mut KeyedRng) -> TriggeredAction {
 
 /// Picks a random message type.
 fn kind(kinds: usize, draw: &mut KeyedRng) -> MessageKindId {
-    MessageKindId(u8::try_from(draw.below(kinds as u64)).unwrap_or(u8::MAX))
+    message_kind(index_below(draw, kinds))
 }
 
 /// Randomly picks a protocol event to use as a trigger, and the probability that each occurrence of the event
