@@ -14,11 +14,13 @@ use crate::model::swarm::ByzantineSettings;
 /// Returns the percentage of runs that have a behaviour. Twins and forgeries send messages that honest nodes accept, whereas
 /// the other behaviours mostly keep the node from taking part. The faults of the network already lose and delay messages.
 const fn share(how: ByzantineBehaviour) -> u64 {
-    use ByzantineBehaviour::{Amnesia, Equivocate, Forge, Late, Mute, Parrot, Replay, Twins};
+    use ByzantineBehaviour::{
+        Amnesia, Equivocate, FalseReplies, Forge, Late, Mute, Parrot, Replay, Twins,
+    };
     match how {
         Forge(_) => 45,
         Twins => 35,
-        Equivocate | Parrot | Replay => 10,
+        Equivocate | FalseReplies | Parrot | Replay => 10,
         Amnesia | Late(_) | Mute => 0,
     }
 }
@@ -43,7 +45,7 @@ pub(super) fn add(settings: &ByzantineSettings, run: &mut Case, draw: &mut Keyed
     }
     for how in behaviours {
         let some: NodeSet = honest.iter().copied().filter(|_| draw.below(2) == 0).collect();
-        let is_selective = draw.below(4) == 0 && how != ByzantineBehaviour::Twins;
+        let is_selective = draw.below(4) == 0 && how.has_targets();
         let towards = (is_selective && !some.is_empty()).then_some(some);
         let attack = ByzantineAttack { how, towards };
         run.add(Time::ZERO, None, FaultKind::Byzantine { machines: machines.clone(), attack });
