@@ -35,6 +35,7 @@ pub(super) struct UnsyncedEntries {
 
 impl<M: StateMachine> Raft<M> {
     /// Appends an entry to the in-memory log and writes it to disk, without flushing.
+    #[inline(always)]
     pub(super) fn append(&mut self, cx: &mut Context<Self>, entry: Entry<M::Command>) {
         self.write_vote(cx);
         let previous = self.log.last();

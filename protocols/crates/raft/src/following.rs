@@ -46,7 +46,7 @@ impl<M: StateMachine> Raft<M> {
 
     /// Tries to become a follower of `leader` in `term`. Returns `true` if the caller should go on to process the
     /// leader's message.
-    #[inline]
+    #[inline(always)]
     pub(super) fn follow(&mut self, cx: &mut Context<Self>, leader: NodeId, term: Term) -> bool {
         if term < self.term {
             // Reject the message and include the current term, so that the sender learns that it is no longer the
@@ -66,6 +66,7 @@ impl<M: StateMachine> Raft<M> {
 
     /// Appends any of `entries` that are not already in the log. If an existing entry conflicts with a new entry, the
     /// log is first truncated at that point.
+    #[inline(always)]
     pub(super) fn merge(
         &mut self,
         cx: &mut Context<Self>,

@@ -117,7 +117,7 @@ pub struct Batch<C>(BatchStorage<C>);
 #[derive(Clone, PartialEq, Eq)]
 enum BatchStorage<C> {
     AtMostOne(Option<Entry<C>>),
-    Several(Rc<[Entry<C>]>),
+    Several(Rc<Vec<Entry<C>>>),
 }
 
 /// A node's log, possibly with a discarded prefix.
@@ -257,15 +257,17 @@ impl<C> Log<C> {
     /// Returns the entry at `index`, or `None` if it does not exist or has been discarded.
     #[must_use]
     pub fn entry(&self, index: Index) -> Option<&Entry<C>> {
-        Some(&self.slots.get(self.row(index)?)?.entry)
+        Some(&self.slot(index)?.entry)
     }
 
     /// Returns the ID of the entry at `index`, or `None` if the log has no such entry. The ID of the last discarded
     /// entry (the [base](Self::base)) is still available.
     #[must_use]
     pub fn id(&self, index: Index) -> Option<EntryId> {
-        let term = if index == self.base.index { self.base.term } else { self.entry(index)?.term };
-        Some(EntryId { term, index })
+        match self.slot(index) {
+            Some(slot) => Some(EntryId { term: slot.entry.term, index }),
+            None => (index == self.base.index).then_some(self.base),
+        }
     }
 
     /// Returns whether the log contains `entry`. By the Log Matching Property, all logs that contain it also agree on
@@ -285,16 +287,41 @@ impl<C> Log<C> {
     /// after its last entry.
     #[must_use]
     pub fn digest_at(&self, index: Index) -> Option<u64> {
-        if index == self.base.index {
-            return Some(self.base_digest);
+        match self.slot(index) {
+            Some(slot) => Some(slot.digest),
+            None => (index == self.base.index).then_some(self.base_digest),
         }
-        self.slots.get(self.row(index)?).map(|slot| slot.digest)
     }
 
     /// Iterates over the entries after `index` that have not been discarded, oldest first.
     pub fn entries_after(&self, index: Index) -> impl DoubleEndedIterator<Item = &Entry<C>> {
         let from = self.row(index.next()).unwrap_or(0).min(self.slots.len());
         self.slots[from..].iter().map(|slot| &slot.entry)
+    }
+
+    /// Iterates over the entries after `previous`, up to `last`. The log must hold all of them.
+    pub(super) fn entries_between(
+        &self,
+        previous: Index,
+        last: Index,
+    ) -> impl Iterator<Item = &Entry<C>> {
+        self.slots_between(previous, last).iter().map(|slot| &slot.entry)
+    }
+
+    /// Iterates over the digests at the entries after `previous`, up to `last`. The log must hold all of them.
+    pub(super) fn digests_between(
+        &self,
+        previous: Index,
+        last: Index,
+    ) -> impl Iterator<Item = u64> {
+        self.slots_between(previous, last).iter().map(|slot| slot.digest)
+    }
+
+    fn slots_between(&self, previous: Index, last: Index) -> &[LogSlot<C>] {
+        let end = |index: Index| {
+            usize::try_from(index.0 - self.base.index.0).expect("the log holds the entry")
+        };
+        &self.slots[end(previous)..end(last)]
     }
 
     /// Returns the index of the first retained entry whose term is at least `term`, or the next free index if there is
@@ -322,6 +349,12 @@ impl<C> Log<C> {
         (self.base, self.base_digest) = (base, digest);
     }
 
+    fn slot(&self, index: Index) -> Option<&LogSlot<C>> {
+        // The row of a discarded entry wraps around to beyond the end, so one comparison covers both ends.
+        let row = index.0.wrapping_sub(self.base.index.0).wrapping_sub(1);
+        self.slots.get(usize::try_from(row).ok()?)
+    }
+
     /// Converts a log index to a position in `slots`. Returns `None` for a discarded entry.
     fn row(&self, index: Index) -> Option<usize> {
         usize::try_from(index.0.checked_sub(self.base.index.0)?).ok()?.checked_sub(1)
@@ -340,6 +373,7 @@ impl<C: Clone + Hash> Log<C> {
 
     /// Returns up to `most` entries, starting at `from`.
     #[must_use]
+    #[inline(always)]
     pub fn batch(&self, from: Index, most: usize) -> Batch<C> {
         let Some(rest) = self.row(from).and_then(|row| self.slots.get(row..)) else {
             return Batch::EMPTY;
@@ -347,7 +381,7 @@ impl<C: Clone + Hash> Log<C> {
         let entry = |slot: &LogSlot<C>| slot.entry.clone();
         Batch(match &rest[..rest.len().min(most)] {
             few @ ([] | [_]) => BatchStorage::AtMostOne(few.first().map(entry)),
-            several => BatchStorage::Several(several.iter().map(entry).collect()),
+            several => BatchStorage::Several(Rc::new(several.iter().map(entry).collect())),
         })
     }
 }
@@ -371,6 +405,11 @@ impl<C> Default for Log<C> {
 impl<C> Batch<C> {
     /// The empty batch.
     pub const EMPTY: Self = Self(BatchStorage::AtMostOne(None));
+
+    /// Creates a batch that shares `entries`, of which there must be at least two.
+    pub(super) const fn shared(entries: Rc<Vec<Entry<C>>>) -> Self {
+        Self(BatchStorage::Several(entries))
+    }
 }
 
 impl<C> Deref for Batch<C> {

@@ -122,16 +122,17 @@ impl MembershipConfig {
         reached_by: impl Fn(NodeId) -> T,
         majority: impl Fn(usize) -> usize,
     ) -> Option<T> {
+        // Two of three voters have reached the median, which needs no loop with unpredictable branches.
+        let mut marks = self.voters.iter().map(&reached_by);
+        if let (Some(a), Some(b), Some(c), None) =
+            (marks.next(), marks.next(), marks.next(), marks.next())
+            && majority(3) == 2
+            && !self.is_joint()
+        {
+            return Some(a.min(b).max(a.max(b).min(c))).filter(|median| *median > known);
+        }
         let reached = |set: &NodeSet| {
-            let voters = set.len();
-            let enough = majority(voters);
-            // Two of three voters have reached the median, which needs no loop with unpredictable branches.
-            let mut marks = set.iter().map(&reached_by);
-            if (enough, voters) == (2, 3)
-                && let (Some(a), Some(b), Some(c)) = (marks.next(), marks.next(), marks.next())
-            {
-                return Some(a.min(b).max(a.max(b).min(c))).filter(|median| *median > known);
-            }
+            let enough = majority(set.len());
             let (mut reached, mut last) = (None, known);
             loop {
                 let (mut count, mut least) = (0, None);

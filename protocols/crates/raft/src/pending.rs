@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 use super::log::{Index, Log};
 
 /// Up to this many unapplied entries, a scan is cheaper than an index.
-const LONGEST_SCAN: u64 = 64;
+const LONGEST_SCAN: u64 = 192;
 
 /// An index of the requests in a long backlog. `Eq` and `Hash` ignore it, because it never affects behaviour.
 #[derive(Clone, Default, Eq)]

@@ -123,6 +123,7 @@ impl<M: StateMachine> Raft<M> {
     }
 
     /// Records contact with the current leader and resets the election timer.
+    #[inline(always)]
     pub(super) fn note_leader_contact(&mut self, cx: &mut Context<Self>, leader: NodeId) {
         if !matches!(self.role, Role::Follower) {
             self.role = Role::Follower;

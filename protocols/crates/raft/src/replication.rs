@@ -57,6 +57,7 @@ impl<M: StateMachine> Raft<M> {
 
     /// Sends a follower as many of its missing entries as the flow-control window allows. Returns whether any entries
     /// were sent.
+    #[inline(always)]
     fn send_missing(&mut self, cx: &mut Context<Self>, follower: NodeId) -> bool {
         let mut sent = false;
         while let Some(progress) = self.progress(follower) {

@@ -96,6 +96,7 @@ impl<M: StateMachine> Raft<M> {
 
     /// Sends a message to every other member, unless the `random_votes_no_heartbeats` bug suppresses it.
     #[track_caller]
+    #[inline(always)]
     pub(super) fn send_to_members(&self, cx: &mut Context<Self>, message: Message<M>) {
         if !self.has_flaw(Flaw::RandomVotesNoHeartbeats) {
             let others = self.members.others(self.me);
@@ -137,17 +138,17 @@ impl<M: StateMachine> Raft<M> {
     /// Stores the entries that the leader sent, starting after index `previous`. Any later entries already in the log
     /// are kept unless there is a conflict, because they may have come from a newer message that arrived first (§5.3).
     #[track_caller]
+    #[inline(always)]
     pub(super) fn store_entries(
         &mut self,
         cx: &mut Context<Self>,
         previous: Index,
         entries: &[Entry<M::Command>],
     ) {
-        if !self.has_flaw(Flaw::TruncateAlways) {
-            return self.merge(cx, previous, entries);
-        }
-        if self.log.last().index > previous {
-            self.truncate(cx, previous.next());
+        let last = self.log.last().index;
+        let kept = if !self.has_flaw(Flaw::TruncateAlways) { last } else { previous };
+        if last > kept {
+            self.truncate(cx, kept.next());
         }
         self.merge(cx, previous, entries);
     }

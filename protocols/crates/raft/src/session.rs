@@ -69,6 +69,7 @@ impl<M: StateMachine> Raft<M> {
     }
 
     /// Applies newly committed entries in order, and replies to the clients that are waiting for this leader.
+    #[inline(always)]
     pub(super) fn apply_committed(&mut self, cx: &mut Context<Self>) {
         while self.applied < self.commit {
             let Some(entry) = self.log.entry(self.applied.next()) else { return };
