@@ -10,7 +10,8 @@ step_serve() {
     (
         cd sim-core/serve || exit
         show cargo fmt --check
-        CARGO_TARGET_DIR=$lint_target show cargo clippy --keep-going --workspace --all-targets -- -D warnings
+        # In the same target folder, Clippy and the build share the procedural macros.
+        show cargo clippy --keep-going --workspace --all-targets -- -D warnings
         # Naming the examples too gives the build the features of the tests, so that they share their dependencies.
         show cargo build --workspace --bins --examples --profile $profile
         show cargo test --workspace --profile $profile

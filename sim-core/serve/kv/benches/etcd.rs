@@ -50,7 +50,7 @@ enum Client {
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<()> {
-    println!("system  writes/s     p50       p99  writes/sync  servers' CPU/write");
+    println!("system  writes/s       p50       p99  writes/sync  servers' CPU/write");
     for system in [System::Kv, System::Etcd, System::Etcd, System::Kv] {
         let folder = tempfile::tempdir()?;
         measure(system, &system.start(folder.path())?).await?;
@@ -70,7 +70,7 @@ async fn measure(system: System, servers: &[Server]) -> Result<()> {
     let writes = latencies.len() as f64;
     let percentile = |percent: usize| latencies[latencies.len() * percent / 100];
     println!(
-        "{:6}  {:8.0}  {:6.1?}  {:8.1?}  {:11.1}  {:18.1?}",
+        "{:6}  {:8.0}  {:>8.1?}  {:>8.1?}  {:11.1}  {:>18.1?}",
         format!("{system:?}").to_lowercase(),
         writes / elapsed.as_secs_f64(),
         percentile(50),

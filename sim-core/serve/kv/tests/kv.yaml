@@ -17,6 +17,8 @@ config:
     checkpoint: wrote a checkpoint
     torn_frame: dropping a torn frame
     failed_sync: cannot sync
+  # `stays_up` excuses any exit after a failed sync, but that must never leave a log that cannot be opened.
+  forbid: [is damaged, panicked]
   client: client.py
 network: { latency: 100us..2ms }
 disk: { fsync: 1ms..10ms, lose_unsynced: 50% }
@@ -31,5 +33,5 @@ swarm:
     partition: { every: 1s..3s, lasting: 100ms..1s, shape: [one_alone, one_way] }
 run: { chaos: 3s, calm: 500ms, seeds: 0..200 }
 expect:
-  always: [well_formed, linearizable, durable, stays_up]
+  always: [well_formed, linearizable, durable, stays_up, assertions]
   sometimes: [checkpoint, torn_frame, failed_sync]
