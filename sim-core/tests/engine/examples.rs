@@ -17,7 +17,8 @@ const PUBLIC_MODULES: [&str; 8] = [
 ];
 
 /// Items that users only name or receive, or that the example of another item shows.
-const EXEMPT: [&str; 7] = [
+const EXEMPT: [&str; 8] = [
+    "DurableStateCollector",
     "Explorable",
     "Exploration",
     "MachineId",

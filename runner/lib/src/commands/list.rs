@@ -15,7 +15,7 @@ use sim_core::internal::check::builtin;
 use sim_core::subject::{CoveragePoint, Flaw};
 use sim_run::catalogue::{Catalogue, RegisteredProtocol};
 use sim_scenario::vocabulary::{COMMON, FACTS};
-use sim_scenario::{ScenarioSource, WorkedExample, files_below, protocol_of};
+use sim_scenario::{ScenarioSource, WorkedExample, files_below, protocol_of, tree_of};
 use sim_text::paths::shown;
 use sim_text::suggest;
 use sim_text::table::{Cell, aligned};
@@ -386,6 +386,14 @@ type TitledTable = (TableHeadings, Vec<[&'static str; 2]>);
 /// Returns the text to show next to a scenario, and the style to print it in. The text is the scenario's description
 /// or, if the scenario fails to load, the first error.
 fn about(catalogue: &Catalogue, file: &Path) -> (String, Style) {
+    // Built-in scenarios are known to be valid, and compiling them would be nearly all the work of listing them.
+    if let Some((_, text)) =
+        catalogue.scenarios().entries().find(|(name, _)| file.as_os_str() == *name)
+    {
+        let tree = tree_of(text);
+        let about = tree.get("about").and_then(|about| about.text()).unwrap_or_default();
+        return (first_sentence(about.trim()), Style::new());
+    }
     let prepared =
         catalogue.read(file).and_then(|source| catalogue.prepare(&source.without_warnings()));
     match prepared {

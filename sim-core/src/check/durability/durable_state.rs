@@ -13,6 +13,35 @@ use crate::values::hash::{Fingerprint, content};
 /// To avoid rereading the whole disk, the checker calls [`Protocol::restore`] repeatedly on the same process, passing
 /// only the records written since the previous call. `restore` must not panic when it is used this way. If restoring
 /// incrementally gives a different state than restoring all the records at once, the check is slower but still correct.
+///
+/// ```
+/// use sim_core::check::{DurableProtocol, DurableStateCollector};
+/// # use sim_core::protocol::{Cluster, Never};
+/// # use sim_core::{Context, NodeId, Protocol};
+///
+/// #[derive(Debug)]
+/// struct Voter {
+///     vote: Option<NodeId>,
+/// }
+/// # impl Protocol for Voter {
+/// #     type Config = ();
+/// #     type Message = ();
+/// #     type Timer = ();
+/// #     type Request = Never;
+/// #     type Reply = Never;
+/// #     type Record = NodeId;
+/// #     fn new(_: NodeId, _: &Cluster<()>) -> Self { Self { vote: None } }
+/// #     fn on_start(&mut self, _: &mut Context<Self>) {}
+/// #     fn on_timer(&mut self, _: &mut Context<Self>, (): ()) {}
+/// #     fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, (): ()) {}
+/// # }
+///
+/// impl DurableProtocol for Voter {
+///     fn must_survive(&self, state: &mut DurableStateCollector) {
+///         state.part("vote", &self.vote);
+///     }
+/// }
+/// ```
 pub trait DurableProtocol: Protocol {
     /// Whether to report a handler that replies or votes, and only then writes a change. `#[durable]` sets this.
     ///
