@@ -15,7 +15,9 @@ use sim_core::internal::check::builtin;
 use sim_core::subject::{CoveragePoint, Flaw};
 use sim_run::catalogue::{Catalogue, RegisteredProtocol};
 use sim_scenario::vocabulary::{COMMON, FACTS};
-use sim_scenario::{ScenarioSource, WorkedExample, files_below, protocol_of, tree_of};
+use sim_scenario::{
+    ScenarioErrors, ScenarioSource, WorkedExample, files_below, protocol_of, tree_of,
+};
 use sim_text::paths::shown;
 use sim_text::suggest;
 use sim_text::table::{Cell, aligned};
@@ -386,18 +388,8 @@ type TitledTable = (TableHeadings, Vec<[&'static str; 2]>);
 /// Returns the text to show next to a scenario, and the style to print it in. The text is the scenario's description
 /// or, if the scenario fails to load, the first error.
 fn about(catalogue: &Catalogue, file: &Path) -> (String, Style) {
-    // Built-in scenarios are known to be valid, and compiling them would be nearly all the work of listing them.
-    if let Some((_, text)) =
-        catalogue.scenarios().entries().find(|(name, _)| file.as_os_str() == *name)
-    {
-        let tree = tree_of(text);
-        let about = tree.get("about").and_then(|about| about.text()).unwrap_or_default();
-        return (first_sentence(about.trim()), Style::new());
-    }
-    let prepared =
-        catalogue.read(file).and_then(|source| catalogue.prepare(&source.without_warnings()));
-    match prepared {
-        Ok(scenario) => (first_sentence(&scenario.settings().about), Style::new()),
+    match description(catalogue, file) {
+        Ok(about) => (first_sentence(&about), Style::new()),
         Err(errors) => {
             let errors = errors.to_string();
             let first = errors.lines().next().unwrap_or_default();
@@ -407,4 +399,17 @@ fn about(catalogue: &Catalogue, file: &Path) -> (String, Style) {
             (format!("invalid: {line}{what}"), BAD)
         }
     }
+}
+
+/// Returns the whole `about` of a scenario.
+fn description(catalogue: &Catalogue, file: &Path) -> Result<String, ScenarioErrors> {
+    // Built-in scenarios are known to be valid, and compiling them would be nearly all the work of listing them.
+    if let Some((_, text)) =
+        catalogue.scenarios().entries().find(|(name, _)| file.as_os_str() == *name)
+    {
+        let tree = tree_of(text);
+        let about = tree.get("about").and_then(|about| about.text());
+        return Ok(about.unwrap_or_default().trim().into());
+    }
+    Ok(catalogue.prepare(&catalogue.read(file)?.without_warnings())?.settings().about.clone())
 }

@@ -1,10 +1,11 @@
 //! Implements `sim list WORD`, which searches the worked examples and the names and descriptions of the scenarios.
 
+use sim_scenario::ScenarioSource;
 use sim_text::paths::shown;
 use sim_text::words::{WIDTH, wrapped};
 use sim_view::listing::examples;
 
-use super::{HEADING, ListFormatter, about, name_of};
+use super::{HEADING, ListFormatter, about, description, name_of};
 
 /// Returns the matches under their headings, or nothing if there are none.
 pub(super) fn lines(lists: &ListFormatter<'_>, phrase: &str) -> Vec<String> {
@@ -24,12 +25,9 @@ pub(super) fn lines(lists: &ListFormatter<'_>, phrase: &str) -> Vec<String> {
             continue;
         }
         // Compiling every scenario would be slow, so only those that contain the phrase are compiled.
-        let is_described = catalogue.read(file).is_ok_and(|source| {
-            matches(&source.text)
-                && catalogue
-                    .prepare(&source.without_warnings())
-                    .is_ok_and(|it| matches(it.settings().about.as_str()))
-        });
+        let source = ScenarioSource::find(file, catalogue.scenarios());
+        let is_described = source.is_ok_and(|source| matches(&source.text))
+            && description(catalogue, file).is_ok_and(|about| matches(&about));
         if is_described || matches(&name) {
             let text = format!("    {}", about(catalogue, file).0);
             scenarios.push(format!("  sim run {}", shown(file)));
