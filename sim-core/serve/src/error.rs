@@ -1,11 +1,11 @@
 //! Why a node cannot start, has ended, or cannot take a request.
 
-use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::{fmt, io};
 
 /// Why a node cannot start, has ended, or cannot take a request.
-#[derive(Clone, Debug, thiserror::Error)]
+#[derive(Clone, thiserror::Error)]
 #[non_exhaustive]
 pub enum Error {
     /// The settings or the protocol cannot be used.
@@ -71,6 +71,13 @@ pub enum Error {
     /// The protocol called [`halt`](sim_core::Context::halt).
     #[error("the protocol halted the node")]
     Halted,
+}
+
+/// Shows the message and its advice, because this is what `main` and `unwrap` print.
+impl fmt::Debug for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Display::fmt(self, f)
+    }
 }
 
 impl Error {
