@@ -103,9 +103,9 @@ fn the_voting_client_outvotes_f_nodes_and_no_more() {
 
 #[test]
 fn progress_is_not_required_with_too_many_silent_nodes() {
-    let scenario = with_byzantine("A, B, C", "mute", "always: [agreement]")
-        .replace("run: { for: 1s }", "swarm: all");
-    let Err(error) = Test::of::<Node>().scenario(&scenario).seeds(5).try_run() else {
+    let scenario =
+        "{ nodes: 7, swarm: all, faults: [{ byzantine: [A, B, C], how: mute, at: 0s }] }";
+    let Err(error) = Test::of::<Node>().scenario(scenario).seeds(5).try_run() else {
         panic!("the scenario was accepted");
     };
     assert!(error.to_string().contains("3 nodes are Byzantine"), "{error}");

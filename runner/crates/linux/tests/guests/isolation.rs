@@ -124,11 +124,16 @@ fn a_guest_has_no_real_descriptor_and_ends_with_its_owner() {
     let descriptors = |pid: &str| fs::read_dir(format!("/proc/{pid}/fd")).unwrap().count();
     assert_eq!(
         children().split_whitespace().map(descriptors).collect::<Vec<_>>(),
-        [0; 3],
-        "init, the program and its child"
+        [0; 4],
+        "init, the program, its child, and the snapshot of its loader"
     );
+    let before = children();
     drop(guest);
-    assert_eq!(children(), "");
+    // The snapshot belongs to the thread, and was forked after init and the program.
+    assert_eq!(
+        Vec::from_iter(children().split_whitespace()),
+        [before.split_whitespace().nth(2).unwrap()]
+    );
 }
 
 #[test]

@@ -100,10 +100,13 @@ fn a_skipped_start_makes_the_same_calls_and_ids_stay_unique() {
 fn a_start_that_reads_something_else_is_executed() {
     let head = format!("{CLIENT}\n  env: {{ READS: /dev/urandom }}");
     trace(&head, 0);
-    let kept = snapshots();
+    // The snapshots of other programs only hold the work of their loader, which reads nothing else.
+    let is_client = |it: &PathBuf| fs::read_to_string(it.join("maps")).unwrap().contains("python");
+    let clients = || BTreeSet::from_iter(snapshots().into_iter().filter(is_client));
+    let kept = clients();
     assert_same_as_cold(&head, 1);
-    assert!(kept.is_disjoint(&snapshots()));
-    assert_eq!(snapshots().len(), kept.len());
+    assert!(!kept.is_empty() && kept.is_disjoint(&clients()));
+    assert_eq!(clients().len(), kept.len());
 }
 
 #[test]
