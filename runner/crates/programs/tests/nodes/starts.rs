@@ -100,13 +100,18 @@ fn a_skipped_start_makes_the_same_calls_and_ids_stay_unique() {
 fn a_start_that_reads_something_else_is_executed() {
     let head = format!("{CLIENT}\n  env: {{ READS: /dev/urandom }}");
     trace(&head, 0);
-    // The snapshots of other programs only hold the work of their loader, which reads nothing else.
-    let is_client = |it: &PathBuf| fs::read_to_string(it.join("maps")).unwrap().contains("python");
-    let clients = || BTreeSet::from_iter(snapshots().into_iter().filter(is_client));
+    // A snapshot that only holds the work of a loader has read nothing else. Unlike a running Python, it has written few pages.
+    let has_run = |process: &PathBuf| {
+        let status = fs::read_to_string(process.join("status")).unwrap();
+        let mut words = status.split_whitespace().skip_while(|word| *word != "RssAnon:");
+        words.nth(1).unwrap().parse::<u64>().unwrap() > 1_024
+    };
+    let clients = || BTreeSet::from_iter(snapshots().into_iter().filter(has_run));
     let kept = clients();
     assert_same_as_cold(&head, 1);
-    assert!(!kept.is_empty() && kept.is_disjoint(&clients()));
-    assert_eq!(clients().len(), kept.len());
+    let now = clients();
+    assert!(!kept.is_empty() && kept.is_disjoint(&now), "{kept:?} {now:?}");
+    assert_eq!(now.len(), kept.len());
 }
 
 #[test]
