@@ -33,7 +33,7 @@ enum Disruption {
     CutOff,
     /// Some kinds of messages are mostly lost or late.
     Losses,
-    /// The cluster is split anew, with the twins on different sides.
+    /// The cluster is split again, with the twins on different sides.
     Split,
 }
 
