@@ -2,9 +2,9 @@
 //! known bugs (*flaws*) that violate them.
 //!
 //! The source of every protocol has the same layout. It starts with an overview (*Guarantees · How it works ·
-//! Assumptions · Differences from the paper · Read first*), the message and record types, and the node's state. Next is
-//! an `impl Protocol` that only dispatches to handlers, followed by those handlers in the order in which they normally
-//! run. The checks and tests come last.
+//! Differences from the paper*), the message and record types, and the node's state. Next is an `impl Protocol` that
+//! only dispatches to handlers, followed by those handlers in the order in which they normally run. The checks and
+//! tests come last. The crate's `README.md` has the assumptions and references.
 //!
 //! Protocols act only through their [`Context`](sim_core::Context). They never print or use files, threads, clocks or
 //! YAML (rule 10 of the engine's contract). They all export the same names (`Config`, `Message`, `Timer`), so write

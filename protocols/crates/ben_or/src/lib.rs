@@ -1,6 +1,8 @@
 //! Round-based binary consensus (Ben-Or 1983), with three ways to ensure termination despite the FLP impossibility
 //! result (Fischer, Lynch and Paterson 1985).
 //!
+//! `README.md`, which `sim list ben_or` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! Clients propose 0 or 1. All nodes that decide choose the same value (*agreement*), and that value was proposed by a
@@ -19,11 +21,6 @@
 //! votes has to guess a value. Up to f nodes may have crashed, so a node is never required to wait for messages from
 //! more than n − f nodes.
 //!
-//! # Assumptions
-//!
-//! There are n > 2f nodes, of which f may crash permanently. Nothing is stored on disk, so a restarted node could
-//! contradict itself. Messages are eventually delivered, but may be delayed, reordered and duplicated.
-//!
 //! # Differences from the paper
 //!
 //! * f is not configurable. It is always the largest number of crashes that n nodes can tolerate.
@@ -31,14 +28,6 @@
 //! * A node that has not received a proposal from a client adopts the first value that it receives from another node.
 //! * In the paper, a node that receives no votes always chooses its next value by tossing a coin. Here, the coin toss
 //!   is one of several termination strategies.
-//!
-//! # Read first
-//!
-//! Michael Ben-Or, *Another Advantage of Free Choice: Completely Asynchronous Agreement Protocols*,
-//! PODC 1983, Protocol A. Michael Fischer, Nancy Lynch and Michael Paterson, *Impossibility of
-//! Distributed Consensus with One Faulty Process*, JACM 32 (1985). Marcos Aguilera and Sam Toueg,
-//! *The Correctness Proof of Ben-Or's Randomized Consensus Algorithm*, Distributed Computing 25
-//! (2012).
 
 mod checks;
 mod detector;

@@ -1,6 +1,8 @@
 //! The Byzantine generals problem (Lamport, Shostak and Pease 1982). Nodes, called generals, must agree on an order
 //! over a synchronous network, even though some of them are traitors.
 //!
+//! `README.md`, which `sim list byzantine_generals` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! One general is the commander, and the rest are lieutenants. All loyal lieutenants obey the same order (*IC1*). If
@@ -24,24 +26,12 @@
 //! has already sent it to everyone, or there is still time to relay it. All loyal lieutenants therefore end up with the
 //! same set of orders. If that set contains exactly one order, they obey it. Otherwise, they retreat.
 //!
-//! # Assumptions
-//!
-//! A message takes less than a round, all generals start at the same time, and their clocks agree. Channels are
-//! authenticated, and signatures cannot be forged. A general who crashes counts as a traitor, because nothing is stored
-//! on disk and he would restart from round zero. Traitors can send anything, and can collude.
-//!
 //! # Differences from the paper
 //!
 //! * Only one order is agreed on, and the first general is the commander. A general who receives no order retreats.
 //! * In the paper, a lieutenant who received no order explicitly says so. In this implementation he sends nothing,
 //!   which has the same effect.
 //! * A general signs only the order, not the preceding signatures. Only the number of signers matters.
-//!
-//! # Read first
-//!
-//! Leslie Lamport, Robert Shostak and Marshall Pease, *The Byzantine Generals Problem*, ACM TOPLAS
-//! 4 (1982), §2 to §4. Danny Dolev and Raymond Strong, *Authenticated Algorithms for Byzantine
-//! Agreement*, SIAM Journal on Computing 12 (1983): why the signatures must be counted.
 
 mod checks;
 mod flaw;

@@ -1,6 +1,8 @@
 //! A distributed cache that sits in front of a database and places keys by consistent hashing (Karger et al. 1997;
 //! Nishtala et al. 2013).
 //!
+//! `README.md`, which `sim list cache` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! The cache never serves an entry beyond its time to live (TTL), or a value that was never in the database. After
@@ -28,23 +30,12 @@
 //!
 //! When a node's cache is full, it evicts the least recently used entry.
 //!
-//! # Assumptions
-//!
-//! The database has a disk, whereas cache nodes lose everything in a crash. No node is Byzantine. Messages may be lost,
-//! delayed, duplicated or reordered, and clients retry. Only the TTL depends on clocks, which may drift but must not
-//! stop.
-//!
 //! # Differences from the papers
 //!
 //! * At Facebook, each cluster holds one copy of an entry, clients access the database directly, and writes do not wait
 //!   for invalidations. A lease also prevents other clients from querying the database for the same key.
 //! * A failed cache node stays on the ring, and its keys are served by their other replicas. Facebook uses a pool of
 //!   spare nodes instead (*Gutter*).
-//!
-//! # Read first
-//!
-//! Rajesh Nishtala et al., *Scaling Memcache at Facebook* (NSDI 2013), §3.2.1. Cary Gray and David Cheriton, *Leases*
-//! (SOSP 1989). David Karger et al., *Consistent Hashing and Random Trees* (STOC 1997).
 
 mod checks;
 mod config;

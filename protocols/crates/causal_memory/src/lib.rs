@@ -1,6 +1,8 @@
 //! A store that is causally consistent across keys, and always available to clients that do not switch nodes (Ahamad et
 //! al. 1995; Lloyd et al. 2011).
 //!
+//! `README.md`, which `sim list causal_memory` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! A write becomes visible only after all of its dependencies are visible. A write depends on every write, to any key,
@@ -29,12 +31,6 @@
 //! announces in a final write (Petersen et al. 1997). Retirement is complete once one of the remaining nodes has all of
 //! the retiring node's writes, including the announcement.
 //!
-//! # Assumptions
-//!
-//! Nodes may crash and restart with their disks intact, but are not Byzantine. Messages may be lost, delayed,
-//! duplicated or reordered, and partitions may last a long time. Clock errors affect only which of two concurrent
-//! writes counts as the later one.
-//!
 //! # Differences from the papers
 //!
 //! * Every node stores every key. In COPS, each data center partitions its keys across several servers, which check
@@ -44,14 +40,6 @@
 //! * Concurrent writes are kept until a client that has read them overwrites them. The original causal memory lets each
 //!   node apply them in its own order, so replicas need not converge.
 //! * The write log is never truncated. A real store would discard writes that every member has.
-//!
-//! # Read first
-//!
-//! Mustaque Ahamad, Gil Neiger, James Burns, Prince Kohli and Phillip Hutto, *Causal Memory: Definitions,
-//! Implementation, and Programming*, Distributed Computing 9 (1995). Wyatt Lloyd, Michael Freedman, Michael Kaminsky
-//! and David Andersen, *Don't Settle for Eventual: Scalable Causal Consistency for Wide-Area Storage with COPS* (SOSP
-//! 2011). Douglas Terry et al., *Session Guarantees for Weakly Consistent Replicated Data* (PDIS 1994). Karin Petersen
-//! et al., *Flexible Update Propagation for Weakly Consistent Replication* (SOSP 1997).
 
 mod checks;
 mod config;

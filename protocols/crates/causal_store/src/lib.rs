@@ -1,6 +1,8 @@
 //! A key-value store that is always available. When writes are concurrent, it keeps all of their values as *siblings*
 //! (DeCandia et al. 2007; Preguiça et al. 2012).
 //!
+//! `README.md`, which `sim list causal_store` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! Every node serves reads and writes locally, even when it cannot reach any other node. A value is overwritten only by
@@ -28,12 +30,6 @@
 //! A client that switches nodes may have seen writes that the new node has not yet received. The client can still write
 //! safely, because each write carries the client's version vector. Its reads are delayed until the node has caught up.
 //!
-//! # Assumptions
-//!
-//! Nodes may crash and restart with their disks intact, but are not Byzantine, and the membership is fixed. Messages
-//! may be lost, delayed, duplicated or reordered, and partitions may last a long time. The protocol does not rely on
-//! clocks.
-//!
 //! # Differences from the papers
 //!
 //! * Every node stores every key, and each request is handled by a single node. There are no quorums, no hinted handoff
@@ -44,13 +40,6 @@
 //!   seen those values, so its next write replaces them.
 //! * Only the leaves of the Merkle tree are stored, so a write updates a single hash. The hash of a branch is the XOR
 //!   of its leaves. In Dynamo, it is computed by hashing the hashes of the branch's children.
-//!
-//! # Read first
-//!
-//! Giuseppe DeCandia et al., *Dynamo: Amazon's Highly Available Key-value Store* (SOSP 2007), §4.4
-//! and §4.7. Nuno Preguiça et al., *Dotted Version Vectors: Efficient Causality Tracking for
-//! Distributed Key-Value Stores* (PODC 2012). Douglas Terry et al., *Session Guarantees for Weakly
-//! Consistent Replicated Data* (PDIS 1994).
 
 mod anti_entropy;
 mod checks;

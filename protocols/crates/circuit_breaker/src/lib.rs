@@ -1,5 +1,7 @@
 //! Circuit breakers: a caller stops calling a failing service, and probes it again after a cool-down (Nygard 2007).
 //!
+//! `README.md`, which `sim list circuit_breaker` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! The service recovers quickly from an overload or a pause. A confirmed payment is never made twice, no matter how
@@ -24,22 +26,11 @@
 //! A call's result counts only if the circuit has not changed state since the call was made. Replies that arrive after
 //! the timeout are ignored.
 //!
-//! # Assumptions
-//!
-//! The service has enough capacity for all requests, not counting retries. Monotonic clocks run at about the same rate;
-//! wall clocks may be wrong.
-//!
 //! # Differences from the book
 //!
 //! * In the book, a half-open circuit admits all calls or a chosen few. Here it admits exactly one.
 //! * The delay before a retry is chosen at random, between zero and a limit that doubles with each attempt ("full
 //!   jitter", Brooker 2015).
-//!
-//! # Read first
-//!
-//! Michael Nygard, *Release It!*, 2007, §5.2; Nathan Bronson et al., *Metastable Failures in
-//! Distributed Systems*, HotOS 2021; Marc Brooker, *Exponential Backoff And Jitter*, AWS
-//! Architecture Blog, 2015.
 
 mod breaker;
 mod caller;

@@ -1,6 +1,8 @@
 //! Lamport clocks, vector clocks and hybrid logical clocks, run side by side so that their orderings of events can be
 //! compared.
 //!
+//! `README.md`, which `sim list clocks` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! Event A *happened before* event B if A occurred earlier on the same node, or if a chain of messages leads from A to
@@ -37,13 +39,6 @@
 //! most 2e ahead of its wall clock. This is corollary 1 in Kulkarni et al., where ε is the maximum difference between
 //! two clocks.
 //!
-//! # Assumptions
-//!
-//! Nodes may crash and restart with their disks intact, but are not Byzantine. Messages may be lost, delayed,
-//! duplicated and reordered. Wall clocks may be skewed, and may drift, stop or jump. Nodes may join at any time. The
-//! clocks only track causality through messages between nodes. If a client passed one node's reply on to another node,
-//! it would have to include the timestamp for that dependency to be tracked.
-//!
 //! # Differences from the papers
 //!
 //! * The clocks are persisted in a journal, at the cost of one disk sync per event. A node could instead persist an
@@ -55,14 +50,6 @@
 //!   no such assumption.
 //! * If a message is dropped because its hybrid time is too far ahead, it does not advance the Lamport or vector clock
 //!   either.
-//!
-//! # Read first
-//!
-//! Leslie Lamport, *Time, Clocks, and the Ordering of Events in a Distributed System*, CACM 21
-//! (1978). Friedemann Mattern, *Virtual Time and Global States of Distributed Systems* (1989); Colin
-//! Fidge, *Timestamps in Message-Passing Systems That Preserve the Partial Ordering* (1988). Sandeep
-//! Kulkarni, Murat Demirbas, Deepak Madappa, Bharadwaj Avva and Marcelo Leone, *Logical Physical
-//! Clocks and Consistent Snapshots in Globally Distributed Databases* (2014).
 
 mod causes;
 mod checks;

@@ -1,6 +1,8 @@
 //! A standalone consistent hash ring, based on MD5, with support for virtual nodes and weighted servers. It computes
 //! which servers a key belongs to, but stores no data.
 //!
+//! `README.md`, which `sim list consistent_hashing` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! Each key is assigned to `replicas` distinct servers, or to all servers if there are fewer. Adding or removing a
@@ -9,27 +11,15 @@
 //!
 //! # How it works
 //!
-//! A string's position on the ring is its MD5 digest, read as a big-endian number. A server of weight 1 has 150
-//! *virtual nodes*, at the positions of `NAME:vnode0`, `NAME:vnode1`, and so on. A key's replicas are the first
-//! distinct servers clockwise from its position. Key distribution and movement are measured on the sample keys `key_0`,
-//! `key_1`, and so on.
+//! A server of weight 1 has 150 *virtual nodes*, whose positions the README specifies. A key's replicas are the first
+//! distinct servers clockwise from its position.
 //!
-//! The first node, the *keeper*, stores the ring and writes each change to disk. Servers are just names on the ring,
-//! not nodes in the cluster. For protocols that also move data, see `dynamo` and `hash_ring`.
-//!
-//! # Assumptions
-//!
-//! The keeper may crash and restart with its disk intact. Requests may be lost and retried.
+//! The first node, the *keeper*, stores the ring and writes each change to disk.
 //!
 //! # Differences from the paper
 //!
 //! * The paper assigns a key to the nearest point on the ring in either direction, and does not replicate it. This
 //!   implementation follows Dynamo in searching clockwise instead.
-//!
-//! # Read first
-//!
-//! David Karger et al., *Consistent Hashing and Random Trees* (STOC 1997), §4. Giuseppe DeCandia et al., *Dynamo* (SOSP
-//! 2007), §4.2 and §4.3.
 
 mod checks;
 mod flaw;

@@ -1,6 +1,8 @@
 //! State-based and delta-based conflict-free replicated data types (CRDTs): counters, a set and a register (Shapiro et
 //! al. 2011; Almeida, Shoker and Baquero 2018).
 //!
+//! `README.md`, which `sim list crdt` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! Every node reads and updates its replica without coordination, so clients are served as long as any node is up.
@@ -28,12 +30,6 @@
 //! acknowledged. Only the last thousand deltas are buffered, and a crash loses them, so the replica falls back to the
 //! full state when necessary.
 //!
-//! # Assumptions
-//!
-//! Nodes may crash and restart with their disks intact, but are not Byzantine, and the membership is fixed. Messages
-//! may be lost, delayed, duplicated or reordered, and partitions may last arbitrarily long. Clock errors affect only
-//! which of two concurrent register writes wins.
-//!
 //! # Differences from the papers
 //!
 //! * Every node has one object of each data type. The objects share a single causal context, and together they also
@@ -44,15 +40,6 @@
 //!   back to the sender (Enes et al. 2019).
 //! * A node gives each new write a later timestamp than any write that it has received, even if its own clock is
 //!   behind.
-//!
-//! # Read first
-//!
-//! Marc Shapiro, Nuno Preguiça, Carlos Baquero and Marek Zawirski, *A comprehensive study of Convergent and Commutative
-//! Replicated Data Types* (INRIA RR-7506, 2011). Annette Bieniusa et al., *An Optimized Conflict-free Replicated Set*
-//! (2012, arXiv:1210.3368). Paulo Sérgio Almeida, Ali Shoker and Carlos Baquero, *Delta State Replicated Data Types*
-//! (JPDC 111, 2018; arXiv:1603.01529). Vitor Enes, Paulo Sérgio Almeida, Carlos Baquero and João Leitão, *Efficient
-//! Synchronization of State-based CRDTs* (ICDE 2019; arXiv:1803.02750). Sebastian Burckhardt, Alexey Gotsman, Hongseok
-//! Yang and Marek Zawirski, *Replicated Data Types: Specification, Verification, Optimality* (POPL 2014).
 
 mod anti_entropy;
 mod checks;

@@ -1,5 +1,7 @@
 //! A replicated key-value map whose updates spread by gossip (Demers et al. 1987).
 //!
+//! `README.md`, which `sim list gossip` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! Every node can serve reads and writes locally at any time. Nodes exchange writes, so all connected nodes eventually
@@ -29,11 +31,6 @@
 //! learn that it was added. A removed node keeps gossiping until it is shut down, so that writes known only to it are
 //! not lost.
 //!
-//! # Assumptions
-//!
-//! Nodes may crash and restart with their disks, and messages may be lost, delayed, duplicated and reordered. A new
-//! node knows the addresses of the others. Clocks are used only for the grace period. No node is Byzantine.
-//!
 //! # Differences from the papers
 //!
 //! * Versions are logical counters (Lamport 1978) instead of wall-clock timestamps, so when two writes are concurrent,
@@ -43,12 +40,6 @@
 //! * Every node drops a tombstone after the same grace period. In the paper, a few nodes keep it for longer, as a
 //!   "dormant death certificate".
 //! * Connection limits, hunting and spatial distributions (§1.4 and §3 of the paper) are left out.
-//!
-//! # Read first
-//!
-//! Alan Demers et al., *Epidemic Algorithms for Replicated Database Maintenance* (PODC 1987). Richard Karp et al.,
-//! *Randomized Rumor Spreading* (FOCS 2000). For digests and deltas as they are used today: Robbert van Renesse et al.,
-//! *Efficient Reconciliation and Flow Control for Anti-Entropy Protocols* (LADIS 2008).
 
 mod anti_entropy;
 mod checks;

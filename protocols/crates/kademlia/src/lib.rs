@@ -1,5 +1,7 @@
 //! Kademlia, a distributed hash table based on the XOR metric (Maymounkov and Mazières 2002).
 //!
+//! `README.md`, which `sim list kademlia` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! Any node can find a document in `O(log n)` hops, as long as one of the `k` nodes closest to its key holds it. A
@@ -26,11 +28,6 @@
 //! * **Joining**: a node looks up its own identifier through a bootstrap node, and then a random identifier in each
 //!   bucket. It repeats this periodically.
 //!
-//! # Assumptions
-//!
-//! No node is Byzantine. Messages are lost, delayed, duplicated and reordered. A node that crashes loses everything but
-//! its identifier.
-//!
 //! # Differences from the paper
 //!
 //! * Identifiers have 64 bits, not 160.
@@ -41,12 +38,6 @@
 //! * The oldest contact in a full bucket is pinged only if it has not been seen for a whole refresh interval.
 //! * A node that has no live contacts tries each of the other nodes in turn, as if it had a list of bootstrap nodes.
 //!   Every node also contacts one bootstrap node at each refresh, so that the network merges again after a partition.
-//!
-//! # Read first
-//!
-//! Petar Maymounkov and David Mazières, *Kademlia: A Peer-to-peer Information System Based on the XOR Metric* (IPTPS
-//! 2002), §2. Xing Shi Cai and Luc Devroye, *A Probabilistic Analysis of Kademlia Networks* (ISAAC 2013), for the
-//! number of hops.
 
 mod checks;
 mod config;

@@ -1,6 +1,8 @@
 //! Models one Apache Kafka partition together with its control plane. The model includes the controller quorum (KRaft),
 //! partition reassignment, and Kafka's "eligible leader replicas" feature.
 //!
+//! `README.md`, which `sim list kraft` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! This protocol reuses the brokers from `replicated_log` unchanged, and gives the same guarantee: once a record has
@@ -23,11 +25,6 @@
 //! in-sync set during that time therefore still has every committed record. It remains *eligible* to become leader if
 //! all the in-sync replicas are down (see the `rules` module).
 //!
-//! # Assumptions
-//!
-//! Nodes may crash and restart with their disks intact, but are not Byzantine. Messages may be lost, delayed,
-//! duplicated and reordered.
-//!
 //! # Differences from Kafka
 //!
 //! * The active controller pushes its log to the other controllers, as in the Raft paper, and pushes the metadata to
@@ -36,11 +33,6 @@
 //!   brokers are up.
 //! * An unresponsive follower stays in the in-sync set until it falls behind and the leader asks for it to be removed.
 //! * Brokers flush their records to disk, so a replica is still eligible to become leader after a crash.
-//!
-//! # Read first
-//!
-//! *KIP-500: Replace ZooKeeper with a Self-Managed Metadata Quorum*, *KIP-455: Create an Administrative API for Replica
-//! Reassignment* and *KIP-966: Eligible Leader Replicas*.
 
 mod broker;
 mod checks;

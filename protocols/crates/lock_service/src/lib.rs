@@ -1,6 +1,8 @@
 //! A fault-tolerant lock service with re-entrant locks, leases and fencing tokens, replicated with Raft (Burrows 2006,
 //! *Chubby*).
 //!
+//! `README.md`, which `sim list lock_service` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! A lock has at most one holder, and is granted to waiting clients in request order. Locks survive manager failures as
@@ -21,21 +23,12 @@
 //! proposes a log entry to record this. Clocks therefore affect when a lock is released, but cannot make the managers
 //! disagree. A new leader does not know when each client was last active, so it restarts all leases.
 //!
-//! # Assumptions
-//!
-//! Nodes may crash and restart with their disks intact, but are not Byzantine. Messages may be lost, delayed,
-//! duplicated and reordered, and clocks may be inaccurate. The store is not replicated.
-//!
 //! # Differences from the paper
 //!
 //! * Chubby replicates a small file system in which each lock is a file. Its clients cache files and are notified when
 //!   they change.
 //! * Chubby clients send keep-alives. Here, every request renews the lease.
 //! * Chubby locks have no wait queue and are not re-entrant.
-//!
-//! # Read first
-//!
-//! Mike Burrows, *The Chubby Lock Service for Loosely-Coupled Distributed Systems* (OSDI 2006), §2.4 and §2.8.
 
 mod checks;
 mod client;

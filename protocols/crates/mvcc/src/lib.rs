@@ -1,6 +1,8 @@
 //! Multi-version concurrency control: transactions read from snapshots, and versions that no snapshot needs are garbage
 //! collected (Bernstein and Goodman 1983; Berenson et al. 1995).
 //!
+//! `README.md`, which `sim list mvcc` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! A transaction reads, writes and deletes keys interactively. It sees a consistent snapshot and its own writes. If two
@@ -20,21 +22,10 @@
 //! snapshot in use. A transaction is no longer tracked after the primary crashes or the `snapshot_ttl` timeout expires.
 //! Once that transaction's snapshot has been garbage collected, its reads and its commit are rejected.
 //!
-//! # Assumptions
-//!
-//! Nodes may crash and restart with their disks intact. Messages may be lost, delayed, duplicated and reordered. No
-//! node is Byzantine. No transaction can begin or end while the primary is down. Clocks only determine how long an
-//! abandoned transaction delays garbage collection.
-//!
 //! # Differences from the papers
 //!
 //! * The primary checks for conflicts at commit time, and never blocks a writer.
 //! * The commit log is never truncated, so that replicas can always catch up from it.
-//!
-//! # Read first
-//!
-//! Philip Bernstein and Nathan Goodman, *Multiversion Concurrency Control: Theory and Algorithms* (TODS 1983). Hal
-//! Berenson et al., *A Critique of ANSI SQL Isolation Levels* (SIGMOD 1995), §4.2.
 
 mod checks;
 mod client;

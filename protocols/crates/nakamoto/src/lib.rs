@@ -1,6 +1,8 @@
 //! Proof of work (Nakamoto 2008): a permissionless ledger, in which hash power decides who adds the
 //! next block.
 //!
+//! `README.md`, which `sim list nakamoto` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! Any node may join, and no node has to know all the others. Each node mines on the known chain with the most total
@@ -21,12 +23,6 @@
 //! public chain. Another kind of attacker, the selfish miner, withholds its blocks so that other miners waste their
 //! work.
 //!
-//! # Assumptions
-//!
-//! Most of the hash power is honest, and blocks propagate much faster than they are mined. Nodes may crash and restart
-//! with their disks, and messages may be lost, delayed and duplicated. A partition forks the ledger, and one branch is
-//! discarded when it heals.
-//!
 //! # Differences from the paper
 //!
 //! * All coins exist from the start. Each coin is spent only once, so a payee never spends the coins that it receives.
@@ -37,13 +33,6 @@
 //!   2,016 blocks, but only measures the time taken by 2,015 of them.
 //! * An attacker's chain needs strictly more work than the public chain, because in a tie, nodes keep the chain that
 //!   they saw first. The attacker gives up when it falls `max_deficit` blocks behind.
-//!
-//! # Read first
-//!
-//! Satoshi Nakamoto, *Bitcoin: A Peer-to-Peer Electronic Cash System* (2008). Meni Rosenfeld,
-//! *Analysis of Hashrate-Based Double-Spending* (2012). Ittay Eyal and Emin Gün Sirer, *Majority is
-//! not Enough: Bitcoin Mining is Vulnerable*, Financial Cryptography 2014. On the fork of March
-//! 2013: BIP 50.
 
 mod block;
 mod checks;

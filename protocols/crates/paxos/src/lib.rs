@@ -1,5 +1,7 @@
 //! Paxos: consensus on a single value.
 //!
+//! `README.md`, which `sim list paxos` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! At most one value is ever chosen, that value was proposed by a client, and every reply contains it. This holds under
@@ -19,11 +21,6 @@
 //! every later proposer learns of the chosen value and proposes it again. Acceptors report each acceptance to the
 //! *learners*, which count the acceptances (module `learner`).
 //!
-//! # Assumptions
-//!
-//! Nodes may crash and restart, but are not Byzantine. Messages may be lost, delayed, duplicated and reordered. Timing
-//! affects only progress, never safety.
-//!
 //! # Differences from the paper
 //!
 //! * When an acceptor refuses a request, it replies with the ballot that it has promised. A proposer whose ballot is
@@ -35,10 +32,6 @@
 //!   either, it starts a ballot just to discover it, without proposing a value of its own. The paper (§2.3) does not
 //!   specify these details.
 //! * A node handles messages to itself immediately.
-//!
-//! # Read first
-//!
-//! Leslie Lamport, *Paxos Made Simple* (2001), §2. This crate implements all of that six-page section.
 
 mod acceptor;
 mod as_written;

@@ -1,5 +1,7 @@
 //! A distributed query engine that tolerates worker failures, modelled on Trino's fault-tolerant execution.
 //!
+//! `README.md`, which `sim list query_tasks` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! A query returns the same result as it would on a single machine. Each row is counted exactly once, no matter how
@@ -21,24 +23,12 @@
 //! The coordinator loses all running queries when it restarts. When the clients retry, it executes their queries again
 //! with new execution IDs.
 //!
-//! # Assumptions
-//!
-//! The exchange has a disk, whereas the coordinator and the workers lose everything in a crash. No node is Byzantine.
-//! Messages may be lost, delayed, duplicated and reordered. With `retry: query`, a task must finish within the
-//! coordinator's timeout.
-//!
-//! Execution IDs are derived from the coordinator's clock, which must therefore keep running across restarts.
-//!
 //! # Differences from Trino
 //!
 //! * A query has a single stage. In Trino, a task can also read the outputs of other tasks, and it too uses only one
 //!   attempt's output from each of those tasks.
 //! * Trino backs off between attempts, and fails a query once a task has failed four times.
 //! * The table never changes.
-//!
-//! # Read first
-//!
-//! Trino, *Fault-tolerant execution* (documentation).
 
 mod checks;
 mod config;

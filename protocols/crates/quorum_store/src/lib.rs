@@ -1,6 +1,8 @@
 //! A leaderless store with a quorum-replicated register per key (Gifford 1979; Attiya, Bar-Noy and
 //! Dolev 1995).
 //!
+//! `README.md`, which `sim list quorum_store` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! At the *strong* level, each key is a linearizable register that any node can serve, without leader election. Every
@@ -30,11 +32,6 @@
 //! Each node periodically sends all of its copies to a peer (*anti-entropy*), so that nodes that were unreachable
 //! receive the writes that they missed.
 //!
-//! # Assumptions
-//!
-//! Nodes may crash and restart with their disks intact, but are not Byzantine, and the membership is fixed. Messages
-//! may be lost, delayed, duplicated or reordered. The protocol does not rely on clocks.
-//!
 //! # Differences from the papers
 //!
 //! * As in Dynamo, requests are coordinated by nodes rather than clients. Unlike in the paper, crashed nodes can
@@ -46,14 +43,6 @@
 //!   applies to the whole store rather than to each request.
 //! * Compare-and-set is not supported. It could be used to solve consensus, and consensus is impossible under this
 //!   store's assumptions (Herlihy 1991).
-//!
-//! # Read first
-//!
-//! David Gifford, *Weighted Voting for Replicated Data* (SOSP 1979). Hagit Attiya, Amotz Bar-Noy
-//! and Danny Dolev, *Sharing Memory Robustly in Message-Passing Systems*, JACM 42 (1995); for
-//! several writers, Nancy Lynch and Alexander Shvartsman, *Robust Emulation of Shared Memory Using
-//! Dynamic Quorum-Acknowledged Broadcasts* (FTCS 1997). Giuseppe DeCandia et al., *Dynamo: Amazon's
-//! Highly Available Key-value Store* (SOSP 2007).
 
 mod anti_entropy;
 mod checks;

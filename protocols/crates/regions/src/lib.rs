@@ -1,5 +1,7 @@
 //! A multi-region database in which each row is managed in one region and replicated to the others.
 //!
+//! `README.md`, which `sim list regions` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! * A write is acknowledged once it would survive the loss of a region, and is never lost afterwards. An asynchronous
@@ -38,24 +40,12 @@
 //! that entry, so each can create the new shard locally. While a split is pending, the leaseholder does not modify the
 //! rows that will move.
 //!
-//! # Assumptions
-//!
-//! At most a minority of the nodes is down, disks stay intact, and no node is Byzantine. Messages may be lost, delayed,
-//! duplicated and reordered, and clients retry. Clocks may have any offset, but their rates differ by less than 1 %.
-//!
 //! # Differences from the papers
 //!
 //! * Spanner orders all transactions using synchronised clocks. Here operations are only ordered per row, and
 //!   transactions are write-only.
 //! * Shards are never merged, and logs are never compacted.
 //! * Transaction outcomes are kept forever.
-//!
-//! # Read first
-//!
-//! James Corbett et al., *Spanner: Google's Globally-Distributed Database* (OSDI 2012). Barbara Liskov and James
-//! Cowling, *Viewstamped Replication Revisited* (2012), for epochs. Rebecca Taft et al., *CockroachDB: The Resilient
-//! Geo-Distributed SQL Database* (SIGMOD 2020), for follower reads. *Load-Based Splitting*, in the CockroachDB
-//! documentation, for shard splits.
 
 mod balance;
 mod checks;

@@ -1,5 +1,7 @@
 //! Service discovery as in etcd and Consul: services register with a lease, and clients watch the service list.
 //!
+//! `README.md`, which `sim list registry` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! The service list never includes a service whose last heartbeat is older than its lease period. A watch reports the
@@ -13,22 +15,11 @@
 //! heartbeat from a service for a whole period, it removes that service's key.
 //!
 //! The registry remembers the last list that it sent to each client, and answers the client's watch request as soon as
-//! the current list differs from it. These lists are only kept in memory, so a client's first watch after the registry
-//! restarts returns immediately.
-//!
-//! # Assumptions
-//!
-//! Nodes may crash and restart with their disks intact. Messages may be lost, delayed, duplicated and reordered. The
-//! registry is a single node; the `lock_service` protocol shows how to replicate such a table with Raft.
+//! the current list differs from it.
 //!
 //! # Differences from the systems
 //!
 //! * In etcd and Consul, a key has a value such as an address, and a client specifies the revision from which to watch.
-//!
-//! # Read first
-//!
-//! Cary Gray and David Cheriton, *Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache Consistency*
-//! (SOSP 1989).
 
 mod checks;
 mod early;

@@ -1,5 +1,7 @@
 //! Retries with exponential back-off and jitter (Brooker 2015).
 //!
+//! `README.md`, which `sim list retries` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! A caller makes a limited number of attempts, and the minimum delay between them doubles each time. It gives up only
@@ -16,18 +18,10 @@
 //! Without jitter, callers whose calls failed at the same time also retry at the same time. The service then receives
 //! all of the retries at once, and may fail again.
 //!
-//! # Assumptions
-//!
-//! Calls are idempotent. Messages may be lost, delayed, duplicated and reordered.
-//!
 //! # Differences from the article
 //!
 //! * In the article, the whole delay is random ("full jitter"). Here, the jitter is added to a fixed delay, as it is in
 //!   most programming exercises on this topic.
-//!
-//! # Read first
-//!
-//! Marc Brooker, *Exponential Backoff And Jitter*, AWS Architecture Blog, 2015.
 
 mod caller;
 mod checks;

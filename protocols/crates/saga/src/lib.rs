@@ -1,6 +1,8 @@
 //! Sagas (Garcia-Molina and Salem 1987). A saga is a long-running transaction that holds no locks. If one of its steps
 //! fails, it undoes (*compensates*) the steps that have already completed.
 //!
+//! `README.md`, which `sim list saga` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! In this example, a client books a trip, which requires a booking with each of several services in turn. Eventually,
@@ -8,8 +10,8 @@
 //! service performs its step at most once, and steps are compensated in reverse order.
 //!
 //! Because sagas hold no locks, they do **not** provide isolation. Seats are taken as soon as they are booked, before
-//! the whole trip is confirmed. Another client may therefore be told that a day is sold out because of a trip that is
-//! later cancelled.
+//! the whole trip is confirmed. Another client may therefore find a day sold out because of a trip that is later
+//! cancelled.
 //!
 //! # How it works
 //!
@@ -27,20 +29,11 @@
 //! trip's list of steps before it starts the trip, so changing a definition does not affect trips in progress. A
 //! booking that does not name a definition uses all of the services.
 //!
-//! # Assumptions
-//!
-//! Nodes may crash and restart with their disks intact. Messages may be lost, delayed, duplicated and reordered. No
-//! node is Byzantine. A service can undo any of its steps at any later time.
-//!
 //! # Differences from the paper
 //!
 //! * In the paper, a saga runs against a single database on behalf of one client, and the database keeps the saga's
 //!   log. Here, the services are separate nodes, and each service records the steps that it has performed.
 //! * There are no save points, so compensation always continues all the way back to the trip's first step.
-//!
-//! # Read first
-//!
-//! Hector Garcia-Molina and Kenneth Salem, *Sagas*, SIGMOD 1987, §2 and §4.
 
 mod checks;
 mod coordinator;

@@ -1,6 +1,8 @@
 //! Collaborative text: users edit copies of one text at the same time (Weidner and Kleppmann 2023,
 //! *Fugue*).
 //!
+//! `README.md`, which `sim list shared_text` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! Users see their own edits immediately, even while offline. Nodes that have received the same edits have the same
@@ -29,25 +31,12 @@
 //! With [`Config::collect_tombstones`], a node discards a tombstone once every node has the deletion on disk. Memory
 //! use then depends on the visible text rather than on its entire history.
 //!
-//! # Assumptions
-//!
-//! Nodes may crash and restart with their disks intact, or be disconnected for a long time. They are not Byzantine, and
-//! the membership is fixed. Messages may be lost, delayed, duplicated or reordered. The protocol does not rely on
-//! clocks.
-//!
 //! # Differences from the paper
 //!
 //! * This implementation also handles the delivery of edits, which the paper leaves to a lower layer.
 //! * An edit records both of a letter's neighbours, so that the invariants can check where it was typed.
 //! * When tombstone collection is enabled, a new letter's neighbours are always visible letters. The paper allows the
 //!   right neighbour to be a tombstone, but such a tombstone could never be discarded.
-//!
-//! # Read first
-//!
-//! Matthew Weidner and Martin Kleppmann, *The Art of the Fugue: Minimizing Interleaving in
-//! Collaborative Text Editing* (2023, arXiv:2305.00583; IEEE TPDS 36, 2025). Hagit Attiya et al.,
-//! *Specification and Complexity of Collaborative Text Editing* (PODC 2016). Marc Shapiro, Nuno
-//! Preguiça, Carlos Baquero and Marek Zawirski, *Conflict-free Replicated Data Types* (2011).
 
 mod checks;
 mod collecting;

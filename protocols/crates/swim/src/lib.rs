@@ -1,5 +1,7 @@
 //! SWIM, a membership protocol and failure detector for large groups (Das, Gupta and Motivala 2002).
 //!
+//! `README.md`, which `sim list swim` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! Every crashed member is eventually declared dead by all other members (*completeness*). When messages can be lost or
@@ -22,12 +24,6 @@
 //! incarnation wins. If the incarnations are equal, *dead* overrides *suspect*, which overrides *alive*. All members
 //! therefore converge on the same view, regardless of the order in which updates arrive.
 //!
-//! # Assumptions
-//!
-//! Messages may be lost, delayed, duplicated and reordered, but most arrive within the timeout. The addresses of all
-//! members are known. Nothing is stored on disk: a restarted member learns from its peers which incarnation was
-//! declared dead, and starts the next. No member is Byzantine.
-//!
 //! # Differences from the paper
 //!
 //! * In the paper, a member that is declared dead stays dead, and needs a new ID when it restarts. Here, as in
@@ -37,13 +33,6 @@
 //!   crash within `2n − 1` periods (§4.3).
 //! * A message to a member that is suspected or declared dead always includes that status, so that the member can
 //!   refute it (Dadgar et al. 2018).
-//!
-//! # Read first
-//!
-//! Abhinandan Das, Indranil Gupta and Ashish Motivala, *SWIM: Scalable Weakly-consistent Infection-style Process Group
-//! Membership Protocol* (DSN 2002). Tushar Chandra and Sam Toueg, *Unreliable Failure Detectors for Reliable
-//! Distributed Systems*, JACM 43 (1996). Armon Dadgar, James Phillips and Jon Currey, *Lifeguard: Local Health
-//! Awareness for More Accurate Failure Detection* (DSN-W 2018).
 
 mod checks;
 mod config;

@@ -1,5 +1,7 @@
 //! A table store that commits snapshots to a catalogue using optimistic concurrency control, as Apache Iceberg does.
 //!
+//! `README.md`, which `sim list table_commits` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! Transactions on a table are strictly serializable: each takes effect at one instant between request and reply, and
@@ -26,12 +28,6 @@
 //! or a reader may still need it. The catalogue's replies may be delayed, so the store dates each snapshot by when it
 //! was requested rather than when it arrived.
 //!
-//! # Assumptions
-//!
-//! The catalogue and the store have disks, whereas engines lose everything in a crash. No node is Byzantine. Messages
-//! may be lost, delayed, duplicated and reordered. The only timing assumption is that a commit takes less than half of
-//! `retention`.
-//!
 //! # Differences from Iceberg
 //!
 //! * The catalogue holds the file list directly, instead of pointing to a tree of metadata files. Only the current
@@ -41,10 +37,6 @@
 //! * The catalogue recognises a committed request by remembering each client's latest one, much as streaming writers
 //!   store a checkpoint in the snapshot summary. Iceberg itself searches the recent metadata log for the commit's
 //!   metadata file.
-//!
-//! # Read first
-//!
-//! Apache Iceberg, *Reliability* and *Maintenance* (documentation).
 
 mod catalogue;
 mod checks;

@@ -1,5 +1,7 @@
 //! Money transfers between regions, using two-phase commit over Raft groups as in Spanner.
 //!
+//! `README.md`, which `sim list transfers` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! Transactions are strictly serializable. A transfer changes both accounts or neither, and only if the payer has
@@ -21,11 +23,6 @@
 //! outcomes, and resumes every unfinished transaction (see `shard`). As a result, losing a region does not block any
 //! transaction.
 //!
-//! # Assumptions
-//!
-//! Nodes may crash and restart with their disks intact, but are not Byzantine. Messages may be lost, delayed,
-//! duplicated and reordered, and clocks may be inaccurate.
-//!
 //! # Differences from the paper
 //!
 //! * A transaction involves at most two accounts. The last participating shard decides the outcome itself, which saves
@@ -33,10 +30,6 @@
 //! * Spanner prevents deadlock with wound-wait, and serves lock-free reads at a timestamp from its synchronised clocks.
 //!   Here, reads take locks too, and clocks only drive timeouts.
 //! * Leadership does not move back when a shard's preferred leader recovers.
-//!
-//! # Read first
-//!
-//! James Corbett et al., *Spanner: Google's Globally-Distributed Database* (OSDI 2012), §2.1 and §4.2.1.
 
 mod checks;
 mod early;

@@ -1,5 +1,7 @@
 //! Two-phase commit with presumed abort (Gray 1978; Mohan, Lindsay and Obermarck 1986).
 //!
+//! `README.md`, which `sim list two_phase_commit` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! A transaction spans several participants, any of which may refuse it. Either all of them commit or none does
@@ -19,11 +21,6 @@
 //! nothing until it decides, so a crash makes it forget all undecided transactions. It must remember a committed
 //! transaction until every participant has acknowledged the decision, and may then forget it.
 //!
-//! # Assumptions
-//!
-//! Nodes may crash and restart with their disks intact. Messages may be lost, delayed, duplicated and reordered. No
-//! node is Byzantine. The participants' disks are as reliable as the coordinator's.
-//!
 //! # Differences from the paper
 //!
 //! * Aborts are also logged before they are announced. A transaction is identified by its request ID and clients may
@@ -33,13 +30,6 @@
 //!   repeated. To prevent this, a participant logs its vote even when it votes no, and never forgets a transaction's
 //!   outcome.
 //! * There is no hierarchy of coordinators, and read-only participants vote like all others.
-//!
-//! # Read first
-//!
-//! Jim Gray, *Notes on Data Base Operating Systems* (1978), §5.8.3. C. Mohan, Bruce Lindsay and Ron
-//! Obermarck, *Transaction Management in the R\* Distributed Database Management System*, ACM TODS
-//! 11 (1986), §2 and §3.1. Why it must block: Dale Skeen and Michael Stonebraker, *A Formal Model
-//! of Crash Recovery in a Distributed System*, IEEE TSE 9 (1983).
 
 mod checks;
 mod coordinator;

@@ -1,5 +1,7 @@
 //! A key-value store with a write-ahead log, on a file system that loses unsynced data in a crash.
 //!
+//! `README.md`, which `sim list write_ahead_log` prints, has the assumptions and references.
+//!
 //! # Guarantees
 //!
 //! A change that was acknowledged to a client survives every crash (*durability*). After a crash, the store reflects
@@ -25,25 +27,12 @@
 //! so retrying the sync would succeed without writing anything. Before it syncs again, the store therefore rewrites
 //! every entry that is not known to be durable.
 //!
-//! # Assumptions
-//!
-//! Each node is an independent store with its own log. A disk write stores either a whole sector or only its first
-//! half. Synced data is assumed never to be corrupted, because a single log cannot distinguish a corrupted entry from
-//! an entry that was never synced. Doing so requires replicas on other nodes (Alagappan et al. 2018).
-//!
 //! # Differences from the paper
 //!
 //! * ARIES logs page updates, and undoes the updates made by uncommitted transactions. In this implementation, each log
 //!   entry is a whole transaction and is applied only once it is durable, so there is nothing to undo.
 //! * An ARIES checkpoint only records the dirty pages, and does not block requests. Here a checkpoint writes the whole
 //!   store while requests wait.
-//!
-//! # Read first
-//!
-//! C. Mohan et al., *ARIES: A Transaction Recovery Method*, ACM TODS 17 (1992), §1 and §5. On the
-//! faults of disks: Thanumalayan Pillai et al., *All File Systems Are Not Created Equal*, OSDI
-//! 2014; Anthony Rebello et al., *Can Applications Recover from fsync Failures?*, USENIX ATC 2020;
-//! Ramnatthan Alagappan et al., *Protocol-Aware Recovery for Consensus-Based Storage*, FAST 2018.
 
 mod checkpoint;
 mod checks;
