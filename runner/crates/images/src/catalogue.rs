@@ -1,10 +1,10 @@
 //! Lists the images in an archive or layout, without reading their layers.
 
-use oci_spec::image::{ANNOTATION_REF_NAME, Descriptor, ImageIndex, ImageManifest, RootFs};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::config::DockerConfig;
+use crate::oci::{Descriptor, Index, Manifest, RootFs};
 use crate::store::Store;
 use crate::{ImageConfig, ImageError, digest, limits};
 
@@ -45,12 +45,6 @@ pub(crate) struct Plan {
 pub(crate) struct Blob {
     pub(crate) name: String,
     pub(crate) digest: Option<String>,
-}
-
-/// Unlike `oci-spec`'s type, this accepts the `null` that tools write for an empty index.
-#[derive(Deserialize)]
-struct TopIndex {
-    manifests: Option<Vec<Descriptor>>,
 }
 
 #[derive(Deserialize)]
@@ -97,25 +91,23 @@ pub(crate) fn read(store: &Store) -> Result<Vec<Candidate>, ImageError> {
 }
 
 fn read_index(store: &Store) -> Result<Vec<Candidate>, ImageError> {
-    let index: TopIndex = parse("index.json", &store.document("index.json")?)?;
+    let index: Index = parse("index.json", &store.document("index.json")?)?;
     let mut pending: Vec<_> =
         index.manifests.into_iter().flatten().map(|child| (child, Labels::default())).collect();
     let (mut candidates, mut visited) = (Vec::new(), 0);
     while let Some((descriptor, mut labels)) = pending.pop() {
         visited += 1;
         limits::MANIFESTS.check(visited + pending.len() as u64)?;
-        let annotation = |key: &str| descriptor.annotations().as_ref()?.get(key).cloned();
-        if annotation("vnd.docker.reference.type").as_deref() == Some("attestation-manifest") {
+        if descriptor.annotation("vnd.docker.reference.type") == Some("attestation-manifest") {
             continue;
         }
         if labels.names.is_empty() {
-            labels.names.extend(
-                annotation("io.containerd.image.name").or_else(|| annotation(ANNOTATION_REF_NAME)),
-            );
+            let name = NAME_ANNOTATIONS.iter().find_map(|key| descriptor.annotation(key));
+            labels.names.extend(name.map(String::from));
         }
-        labels.digests.push(descriptor.digest().to_string());
-        if let Some(platform) = descriptor.platform() {
-            labels.specialised = !matches!(platform.variant().as_deref(), None | Some("" | "v1"));
+        labels.digests.push(descriptor.digest.clone());
+        if let Some(platform) = &descriptor.platform {
+            labels.specialised = !matches!(platform.variant.as_deref(), None | Some("" | "v1"));
         }
         let mut children = Vec::new();
         let contents = visit(store, &descriptor, &mut children).transpose();
@@ -131,31 +123,31 @@ fn visit(
     descriptor: &Descriptor,
     children: &mut Vec<Descriptor>,
 ) -> Result<Option<Contents>, ImageError> {
-    if let Some(platform) = descriptor.platform() {
-        let platform = format!("{}/{}", platform.os(), platform.architecture());
+    if let Some(platform) = &descriptor.platform {
+        let platform = format!("{}/{}", platform.os, platform.architecture);
         if platform != PLATFORM {
             return Ok(Some(Contents::OtherPlatform(platform)));
         }
     }
-    match descriptor.media_type().to_string().as_str() {
+    match descriptor.media_type.as_str() {
         "application/vnd.oci.image.index.v1+json"
         | "application/vnd.docker.distribution.manifest.list.v2+json" => {
-            let (index, _) = Blob::described(store, descriptor)?.load::<ImageIndex>(store)?;
-            children.extend_from_slice(index.manifests());
+            let (index, _) = Blob::described(store, descriptor)?.load::<Index>(store)?;
+            children.extend(index.manifests.into_iter().flatten());
             Ok(None)
         }
         "application/vnd.oci.image.manifest.v1+json"
         | "application/vnd.docker.distribution.manifest.v2+json" => {
-            let (manifest, _) = Blob::described(store, descriptor)?.load::<ImageManifest>(store)?;
-            if !CONFIG_TYPES.contains(&manifest.config().media_type().to_string().as_str()) {
+            let (manifest, _) = Blob::described(store, descriptor)?.load::<Manifest>(store)?;
+            if !CONFIG_TYPES.contains(&manifest.config.media_type.as_str()) {
                 return Ok(None);
             }
             let layers = manifest
-                .layers()
+                .layers
                 .iter()
                 .map(|layer| Blob::described(store, layer))
                 .collect::<Result<_, _>>()?;
-            configure(store, &Blob::described(store, manifest.config())?, layers).map(Some)
+            configure(store, &Blob::described(store, &manifest.config)?, layers).map(Some)
         }
         _ => Ok(None),
     }
@@ -168,10 +160,10 @@ fn configure(store: &Store, config: &Blob, layers: Vec<Blob>) -> Result<Contents
         return Ok(Contents::OtherPlatform(platform));
     }
     limits::LAYERS.check(layers.len() as u64)?;
-    if rootfs.typ() != "layers" || rootfs.diff_ids().len() != layers.len() {
+    if rootfs.kind != "layers" || rootfs.diff_ids.len() != layers.len() {
         return Err(ImageError::damaged("its manifest and configuration list different layers"));
     }
-    let layers = layers.into_iter().zip(rootfs.diff_ids().iter().cloned()).collect();
+    let layers = layers.into_iter().zip(rootfs.diff_ids).collect();
     Ok(Contents::Runnable(Box::new(Plan {
         digest,
         config: config.unwrap_or_default().resolve(),
@@ -181,12 +173,12 @@ fn configure(store: &Store, config: &Blob, layers: Vec<Blob>) -> Result<Contents
 
 impl Blob {
     fn described(store: &Store, descriptor: &Descriptor) -> Result<Self, ImageError> {
-        let digest = descriptor.digest().to_string();
+        let digest = descriptor.digest.clone();
         if !digest::is_valid(&digest) {
             return Err(ImageError::damaged(format!("{digest} is not a SHA-256 digest")));
         }
         let name = format!("blobs/{}", digest.replace(':', "/"));
-        let (actual, expected) = (store.read(&name)?.limit(), descriptor.size());
+        let (actual, expected) = (store.read(&name)?.limit(), descriptor.size);
         if actual != expected {
             return Err(ImageError::damaged(format!(
                 "`{name}` has {actual} bytes instead of {expected}"
@@ -218,5 +210,8 @@ fn parse<T: DeserializeOwned>(name: &str, bytes: &[u8]) -> Result<T, ImageError>
 }
 
 pub(crate) const PLATFORM: &str = "linux/amd64";
+/// The annotations that can name an image. The first has the full name, where the second may only have the tag.
+const NAME_ANNOTATIONS: [&str; 2] =
+    ["io.containerd.image.name", "org.opencontainers.image.ref.name"];
 const CONFIG_TYPES: [&str; 2] =
     ["application/vnd.oci.image.config.v1+json", "application/vnd.docker.container.image.v1+json"];

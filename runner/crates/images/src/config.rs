@@ -1,8 +1,9 @@
 //! How an image asks to be run.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
-use oci_spec::image::Config;
+use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 
 /// How an image asks to be run. Everything is empty for a plain folder.
@@ -49,8 +50,13 @@ pub struct HealthCheck {
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(crate) struct DockerConfig {
-    #[serde(flatten)]
-    standard: Config,
+    entrypoint: Option<Vec<String>>,
+    cmd: Option<Vec<String>>,
+    env: Option<Vec<String>>,
+    user: Option<String>,
+    working_dir: Option<String>,
+    volumes: Option<BTreeMap<String, IgnoredAny>>,
+    stop_signal: Option<String>,
     healthcheck: Option<DockerCheck>,
     shell: Option<Vec<String>>,
 }
@@ -68,20 +74,17 @@ struct DockerCheck {
 
 impl DockerConfig {
     pub(crate) fn resolve(self) -> ImageConfig {
-        let list = |list: &Option<Vec<String>>| list.clone().unwrap_or_default();
-        let text = |text: &Option<String>| text.clone().filter(|text| !text.is_empty());
-        // `oci-spec` collects these from a hash map.
-        let mut volumes = list(self.standard.volumes());
-        volumes.sort();
+        let text = |text: Option<String>| text.filter(|text| !text.is_empty());
+        let shell = self.shell.unwrap_or_default();
         ImageConfig {
-            entrypoint: list(self.standard.entrypoint()),
-            command: list(self.standard.cmd()),
-            environment: list(self.standard.env()),
-            user: text(self.standard.user()),
-            working_directory: text(self.standard.working_dir()),
-            volumes,
-            stop_signal: text(self.standard.stop_signal()),
-            health_check: self.healthcheck.and_then(|check| check.resolve(list(&self.shell))),
+            entrypoint: self.entrypoint.unwrap_or_default(),
+            command: self.cmd.unwrap_or_default(),
+            environment: self.env.unwrap_or_default(),
+            user: text(self.user),
+            working_directory: text(self.working_dir),
+            volumes: self.volumes.unwrap_or_default().into_keys().collect(),
+            stop_signal: text(self.stop_signal),
+            health_check: self.healthcheck.and_then(|check| check.resolve(shell)),
         }
     }
 }

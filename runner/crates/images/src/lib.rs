@@ -31,6 +31,7 @@ mod limits;
 mod lookup;
 mod members;
 mod name;
+mod oci;
 mod store;
 mod tree;
 
