@@ -59,8 +59,8 @@ pub(crate) enum Command {
     /// You can also replay a failure that `sim run` saved (results/…/failures/PROPERTY-SEED.json).
     /// The file contains the scenario, the seed and the run's random decisions. The replay follows
     /// those decisions, even if the current build would make different ones. If the replay still
-    /// diverges from the recording, `sim` shows both versions of the first event that differs and
-    /// exits with code 3.
+    /// diverges from the recording, `sim` shows both versions of the first event that differs. It
+    /// exits with code 3 if the run no longer violates its property.
     Replay(ReplayArgs),
     /// Shrink a failing seed to the smallest scenario that fails in the same way
     ///
