@@ -64,7 +64,7 @@ mod wire;
 
 use sim_causal_store::VersionVector;
 use sim_protocol_parts::copies::ConvergentReplica;
-use sim_protocol_parts::measured::UnhashedMetrics;
+use sim_protocol_parts::incidental::Incidental;
 use sim_protocol_parts::prelude::*;
 
 use self::quantities::WriteMetrics;
@@ -107,7 +107,7 @@ pub struct CausalMemoryNode {
     retirement: RetirementStatus,
     /// The nodes that are known to be leaving the cluster.
     retiring: NodeSet,
-    metrics: UnhashedMetrics<WriteMetrics>,
+    metrics: Incidental<WriteMetrics>,
 }
 
 impl CausalMemoryNode {
@@ -185,7 +185,7 @@ impl Protocol for CausalMemoryNode {
             hidden: 0,
             retirement: RetirementStatus::Member,
             retiring: NodeSet::new(),
-            metrics: UnhashedMetrics::default(),
+            metrics: Incidental::default(),
         }
     }
 

@@ -62,7 +62,7 @@ mod usage;
 mod wire;
 
 use sim_protocol_parts::copies::ConvergentReplica;
-use sim_protocol_parts::measured::UnhashedMetrics;
+use sim_protocol_parts::incidental::Incidental;
 use sim_protocol_parts::prelude::*;
 
 use self::quantities::AntiEntropyMetrics;
@@ -94,7 +94,7 @@ pub struct CausalStore {
     written: SortedMap<ClientId, (Key, WriteMetadata)>,
     /// Reads that are waiting for this node to receive writes that the client has already seen.
     waiting: SortedMap<RequestId, (Key, VersionVector)>,
-    metrics: UnhashedMetrics<AntiEntropyMetrics>,
+    metrics: Incidental<AntiEntropyMetrics>,
 }
 
 impl CausalStore {
@@ -135,7 +135,7 @@ impl Protocol for CausalStore {
             tree: MerkleTree::default(),
             written: SortedMap::new(),
             waiting: SortedMap::new(),
-            metrics: UnhashedMetrics::default(),
+            metrics: Incidental::default(),
         }
     }
 

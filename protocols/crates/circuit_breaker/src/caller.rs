@@ -1,6 +1,6 @@
 //! The caller role: a node that forwards client requests to the service through a circuit breaker.
 
-use sim_protocol_parts::measured::UnhashedMetrics;
+use sim_protocol_parts::incidental::Incidental;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
@@ -16,7 +16,7 @@ pub struct Caller {
     pub(super) calls: SortedMap<RequestId, PendingCall>,
     /// The last reply to each client, for answering retries.
     replies: Sessions<PaymentOutcome>,
-    retry_delays: UnhashedMetrics<RetryDelays>,
+    retry_delays: Incidental<RetryDelays>,
 }
 
 /// Measurements of the delay between a failed call and the next attempt.
@@ -39,7 +39,7 @@ impl Caller {
     pub(super) fn new(config: Config) -> Self {
         let breaker = CircuitBreaker::new(config);
         let (calls, replies, retry_delays) =
-            (SortedMap::new(), Sessions::default(), UnhashedMetrics::default());
+            (SortedMap::new(), Sessions::default(), Incidental::default());
         Self { config, breaker, calls, replies, retry_delays }
     }
 

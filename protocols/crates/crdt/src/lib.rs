@@ -61,7 +61,7 @@ mod updating;
 mod usage;
 mod wire;
 
-use sim_protocol_parts::measured::UnhashedMetrics;
+use sim_protocol_parts::incidental::Incidental;
 use sim_protocol_parts::prelude::*;
 
 use self::anti_entropy::DeltaBuffer;
@@ -93,7 +93,7 @@ pub struct Replica {
     /// For each client, the request number of the last update applied at this replica.
     done: SortedMap<ClientId, u32>,
     changes: DeltaBuffer,
-    metrics: UnhashedMetrics<NodeMetrics>,
+    metrics: Incidental<NodeMetrics>,
 }
 
 impl Replica {
@@ -119,7 +119,7 @@ impl Protocol for Replica {
             state: CrdtState::default(),
             done: SortedMap::new(),
             changes: DeltaBuffer::default(),
-            metrics: UnhashedMetrics::default(),
+            metrics: Incidental::default(),
         }
     }
 

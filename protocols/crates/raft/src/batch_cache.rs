@@ -8,12 +8,12 @@ use super::log::{Batch, Entry, Index, Log};
 /// The number of batches to keep: enough for a follower that lags behind, and for a few messages in flight.
 const CAPACITY: usize = 4;
 
-/// Recent batches of several entries. `Eq` and `Hash` ignore the cache, because it never affects behaviour.
-#[derive(Clone, Eq)]
+/// Recent batches of several entries.
+#[derive(Clone)]
 pub(super) struct BatchCache<C>(Vec<CachedBatch<C>>);
 
 /// The entries after `previous`, up to `last`, of any log that has `digest` at `last`.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone)]
 struct CachedBatch<C> {
     previous: Index,
     last: Index,
@@ -80,16 +80,6 @@ impl<C: Clone> CachedBatch<C> {
         }
         Batch::shared(Rc::clone(&self.entries))
     }
-}
-
-impl<C> PartialEq for BatchCache<C> {
-    fn eq(&self, _: &Self) -> bool {
-        true
-    }
-}
-
-impl<C> Hash for BatchCache<C> {
-    fn hash<H: Hasher>(&self, _: &mut H) {}
 }
 
 #[cfg(test)]

@@ -8,12 +8,12 @@ use super::log::{Index, Log};
 /// Up to this many unapplied entries, a scan is cheaper than an index.
 const LONGEST_SCAN: u64 = 192;
 
-/// An index of the requests in a long backlog. `Eq` and `Hash` ignore it, because it never affects behaviour.
-#[derive(Clone, Default, Eq)]
+/// An index of the requests in a long backlog.
+#[derive(Clone, Default)]
 pub(super) struct PendingRequests(Option<Box<RequestIndex>>);
 
 /// The requests of the entries after `after`, up to `upto`. It is valid while the log has `digest` at `upto`.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone)]
 struct RequestIndex {
     after: Index,
     upto: Index,
@@ -51,16 +51,6 @@ impl PendingRequests {
         index.digest = Some(log.digest());
         index.entries.get(&id).is_some_and(|&entry| entry > after)
     }
-}
-
-impl PartialEq for PendingRequests {
-    fn eq(&self, _: &Self) -> bool {
-        true
-    }
-}
-
-impl Hash for PendingRequests {
-    fn hash<H: Hasher>(&self, _: &mut H) {}
 }
 
 #[cfg(test)]

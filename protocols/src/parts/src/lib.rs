@@ -12,6 +12,7 @@ pub mod early;
 pub mod embed;
 pub mod flaws;
 pub mod highlight;
+pub mod incidental;
 pub mod kv;
 pub mod machine;
 pub mod measured;
