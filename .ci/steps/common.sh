@@ -127,27 +127,36 @@ shard_number=${BASH_REMATCH[1]} shard_count=${BASH_REMATCH[2]}
 # Keeps the lines of standard input that belong to SHARD.
 shard() { awk -v k="$shard_number" -v n="$shard_count" '(NR - 1) % n == k - 1'; }
 
-# The protocols for the long checks. The sample has Raft, each protocol whose scenarios changed, and each that depends
-# on a protocol's crate that changed. A change to the engine or to the layers that compile and run scenarios adds every
-# fourth protocol, because the ledger compares the behaviour of all.
+# The protocols whose scenarios or code changed, or that depend on a crate that did.
+changed_protocols() {
+    local name
+    for name in $(changed_files | sed -n 's|^scenarios/\([^/]*\)/.*\.yaml$|\1|p' | sort -u); do
+        [ ! -d "protocols/crates/$name" ] || echo "$name"
+    done
+    for name in $(changed_files | sed -n 's|^protocols/crates/\([^/]*\)/src/.*|\1|p' | sort -u); do
+        cargo tree --invert "sim-${name//_/-}" --edges normal --prefix none |
+            sed -n 's|.*/protocols/crates/\([^/)]*\)).*|\1|p'
+    done
+}
+
+# Keeps at most this many lines of standard input, evenly spaced.
+evenly_spaced() {
+    awk -v most="$1" '{ lines[NR] = $0 } END { for (i = 1; i <= NR; i++) if (i * most % NR < most) print lines[i] }'
+}
+
+# The protocols for the long checks. The sample is limited, so that a large change fits in the time of a run. The ledger
+# compares the behaviour of all protocols.
 protocols() {
     if is_nightly; then
         ls protocols/crates
         echo maelstrom
         return
     fi
-    local name
     {
         echo raft
+        ! has_changed '^(runner/crates/programs|scenarios/maelstrom)/' || echo maelstrom
         ! has_changed '^(sim-core/(checkers/|derive/)?|protocols/|runner/crates/(scenario|run)/)src/' ||
-            printf '%s\n' protocols/crates/* | sed -n 's|.*/||; p; n; n; n'
-        ! has_changed '^runner/crates/programs/' || echo maelstrom
-        for name in $(changed_files | sed -n 's|^scenarios/\([^/]*\)/.*\.yaml$|\1|p' | sort -u); do
-            [ ! -d "scenarios/$name" ] || echo "$name"
-        done
-        for name in $(changed_files | sed -n 's|^protocols/crates/\([^/]*\)/.*|\1|p' | sort -u); do
-            cargo tree --invert "sim-${name//_/-}" --edges normal --prefix none |
-                sed -n 's|.*/protocols/crates/\([^/)]*\)).*|\1|p'
-        done
+            printf '%s\n' protocols/crates/* | sed 's|.*/||' | evenly_spaced 5
+        changed_protocols | sort -u | evenly_spaced 8
     } | sort -u
 }

@@ -139,7 +139,6 @@ compare_fingerprints() { show diff "$scratch"/fingerprints.{test,release}; }
 
 # Tokio services under `swarm: all`. They have no libraries, and nothing is optimised, so that their build is short.
 step_service() {
-    is_due "the tokio service" '^(sim-core/src|runner/(tests/ledger|tokio/(src|system|tests)|crates/(os|scenario|record|search)/src))/' || return 0
     local levels=()
     set_opt_level dev 0 sim-core rand_chacha
     (cd runner/tokio && show cargo test --locked --target-dir ../../target/service "${levels[@]}" --package sim-tokio --test default_swarm --test slow_and_stopping --test paused_kernel)

@@ -42,12 +42,14 @@ jobs:
           - { step: manual }
           - { step: tutorial }
           - { step: instructions }
+          - { step: service }
           - { step: tokio }
           - { step: libraries }
           - { step: compiler }
           - { step: site }
           - { step: install }
           - { step: lint }
+          - { step: features }
     runs-on: ubuntu-latest
     container: ${{ matrix.container }}
     timeout-minutes: 240
