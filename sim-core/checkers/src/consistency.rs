@@ -395,6 +395,9 @@ impl TransactionHistory {
         if let Some(found) = self.reads.direct_anomalies(level).next() {
             return Verdict::Violated(found.clone());
         }
+        if effort.is_cancelled() {
+            return Verdict::Exhausted;
+        }
         let sources = self.reads.sources();
         let mut choices = WriterAssignment::new(&sources, &self.transactions);
         // If a read is invalid and no other transaction could have written its value, report it right away. It is an
@@ -417,6 +420,9 @@ impl TransactionHistory {
         if choices.is_empty() || likeliest == Verdict::Holds {
             return proved(likeliest);
         }
+        if effort.is_cancelled() {
+            return Verdict::Exhausted;
+        }
         if level == ConsistencyModel::Serializable && !sources.has_lists() {
             return states::search(&self.transactions, &sources, required_order, effort);
         }
@@ -434,6 +440,7 @@ impl TransactionHistory {
             match verdict {
                 Verdict::Holds => return Verdict::Holds,
                 Verdict::Violated(_) => {}
+                _ if effort.is_cancelled() => return Verdict::Exhausted,
                 _ => is_certain = false,
             }
         }
@@ -448,6 +455,9 @@ impl TransactionHistory {
         required_order: RequiredOrder,
         effort: WorkBudget<'_>,
     ) -> Verdict {
+        if effort.is_cancelled() {
+            return Verdict::Exhausted;
+        }
         if level < ConsistencyModel::ReadCommitted {
             let found = sessions::find_violation(&self.transactions, versions, level);
             return found.map_or(Verdict::Holds, Verdict::Violated);
@@ -499,6 +509,9 @@ impl TransactionHistory {
             {
                 if (level, required_order) == asked || level < asked.0 || required_order < asked.1 {
                     continue;
+                }
+                if effort.is_cancelled() {
+                    return Verdict::Exhausted;
                 }
                 let mut edges = known(level, required_order);
                 if !edges.has_cycle()

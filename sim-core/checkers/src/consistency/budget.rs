@@ -5,7 +5,7 @@
 #[derive(Clone, Copy)]
 pub(super) struct WorkBudget<'a> {
     left: u64,
-    /// The number of steps since `should_continue` was last called.
+    /// The number of steps since `should_continue` last allowed the search to continue.
     since: u64,
     should_continue: &'a dyn Fn() -> bool,
 }
@@ -26,14 +26,22 @@ impl<'a> WorkBudget<'a> {
         Self { left: u64::MAX, ..self }
     }
 
+    /// Polls the callback. Building a graph or preparing a search spends no steps, but takes long on a large history, so
+    /// each such phase begins with this.
+    pub(super) fn is_cancelled(self) -> bool {
+        !(self.should_continue)()
+    }
+
     /// Deducts `steps` from the remaining budget. Returns `None` if the budget is exhausted or the search was
     /// cancelled.
     pub(super) fn spend(&mut self, steps: u64) -> Option<()> {
         self.left = self.left.checked_sub(steps)?;
         self.since += steps;
         if self.since >= CANCEL_CHECK_INTERVAL {
+            if self.is_cancelled() {
+                return None;
+            }
             self.since = 0;
-            return (self.should_continue)().then_some(());
         }
         Some(())
     }

@@ -81,12 +81,15 @@ pub(super) fn is_fully_ordered(versions: &VersionHistory, level: ConsistencyMode
 }
 
 /// Returns the new edges that the graph implies under snapshot isolation or serializability, or `None` if computing
-/// them would need too much memory.
+/// them would need too much memory or was cancelled.
 pub(super) fn follows(
     versions: &VersionHistory,
     edges: &DependencyGraph,
     effort: WorkBudget<'_>,
 ) -> Option<Vec<Edge>> {
+    if effort.is_cancelled() {
+        return None;
+    }
     let graph = edges.graph(|_| true);
     let order = graph.order(edges);
     let reach = ReachabilityIndex::new(versions, edges, &graph, &order, effort)?;

@@ -24,6 +24,9 @@ pub(super) fn reduced(
 ) -> Finding {
     let mut left = effort.at_most(PROOF_STEPS);
     let mut proof = |candidates: &[u32], anomaly: Option<Anomaly>| {
+        if effort.is_cancelled() {
+            return None;
+        }
         let near = SubHistory::of(history, versions, candidates);
         // Checks a subset of the transactions. Returns `Some(Some(_))` if it has an anomaly, `Some(None)` if no anomaly
         // was found, and `None` if the step budget is exhausted.

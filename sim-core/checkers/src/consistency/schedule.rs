@@ -26,7 +26,8 @@ pub(super) fn follows_return_order(
     edges: &DependencyGraph,
     effort: WorkBudget<'_>,
 ) -> bool {
-    OrderSearch::new(versions, edges).try_return_order(transactions, effort)
+    !effort.is_cancelled()
+        && OrderSearch::new(versions, edges).try_return_order(transactions, effort)
 }
 
 /// Searches exhaustively for a valid order that respects all edges.
@@ -35,6 +36,9 @@ pub(super) fn search(
     edges: &DependencyGraph,
     mut effort: WorkBudget<'_>,
 ) -> Verdict {
+    if effort.is_cancelled() {
+        return Verdict::Exhausted;
+    }
     match OrderSearch::new(versions, edges).exists(&mut effort) {
         Some(true) => Verdict::Holds,
         None => Verdict::Exhausted,

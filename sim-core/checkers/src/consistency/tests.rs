@@ -768,3 +768,20 @@ fn a_violation_in_a_long_history_is_a_short_cycle() {
         assert_eq!(verdict, Verdict::Holds, "the read is only stale under real-time order");
     }
 }
+
+#[test]
+fn a_cancelled_check_starts_no_further_phase() {
+    // The reader returned before the writer began, so no order follows real time and the check has several phases.
+    let mut history = TransactionHistory::default();
+    history.add(0, CommitStatus::Committed, 0..1, &[Access::Read { object: 0, value: Some(7) }]);
+    history.add(1, CommitStatus::Committed, 2..3, &[Access::Write { object: 0, value: 7 }]);
+    let check_with = |polls: u32| {
+        let left = std::cell::Cell::new(polls);
+        let should_continue = || left.replace(left.get().saturating_sub(1)) > 0;
+        let (level, order) = (ConsistencyModel::Serializable, RequiredOrder::Nothing);
+        history.check_while(level, order, u64::MAX, &should_continue)
+    };
+    let needed = (0..100).find(|polls| check_with(*polls) != Verdict::Exhausted);
+    assert!(needed > Some(3), "{needed:?} polls");
+    assert_eq!(needed.map(check_with), Some(Verdict::Holds));
+}

@@ -140,7 +140,7 @@ impl<M: Model> Checker<M> {
         let mut open = std::mem::take(&mut self.open);
         open.clear();
         open.extend(0..self.partition.len());
-        let mut explored = 0;
+        let (mut explored, mut unpolled) = (0, 0);
         let mut budget = self.budget.min(STALL_LIMIT);
         let verdict = loop {
             let (mut hard, mut given_up) = (0, 0);
@@ -154,6 +154,14 @@ impl<M: Model> Checker<M> {
             };
             for next in 0..open.len() {
                 let index = open[next];
+                // A search only polls while it tries different orders, and its cancellation only ends its own key.
+                unpolled += self.partition.get(index).1.len();
+                if hard > 0 || unpolled >= POLL_EVENTS {
+                    unpolled = 0;
+                    if !should_continue() {
+                        return Verdict::Unknown { explored: explored + given_up };
+                    }
+                }
                 round.explored = 0;
                 match self.attempt(index, &mut round) {
                     Attempt::Ordered => explored += round.explored,
@@ -382,6 +390,9 @@ const GROWTH: u64 = 8;
 /// The maximum number of events on a register for which the general search is tried first. Preparing that search takes
 /// time proportional to the number of operations times their concurrency.
 const SHORT_KEY: usize = 1 << 13;
+
+/// The number of events on easy keys between polls for cancellation, which amounts to about a millisecond.
+const POLL_EVENTS: usize = 1 << 14;
 
 impl<M: Model> fmt::Debug for Checker<M> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

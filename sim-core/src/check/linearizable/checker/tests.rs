@@ -150,6 +150,18 @@ fn ten_times_the_operations_are_little_more_than_ten_times_the_work() {
 }
 
 #[test]
+fn a_long_history_that_needs_no_search_can_be_cancelled() {
+    let (mut history, client) = (History::default(), ClientId(0));
+    for number in 0..20_000 {
+        history.invoke(RequestId { client, number }, Request::Get(number % 100), Time::ZERO);
+        history.complete(client, Outcome::Ok(Reply::Value(None)), Time::ZERO);
+    }
+    let mut checker = Checker::<RegisterModel>::new(u64::MAX);
+    assert!(matches!(checker.check_while(&history, &|| false), Verdict::Unknown { .. }));
+    assert_eq!(checker.check(&history), Verdict::Linearizable);
+}
+
+#[test]
 fn a_hard_key_does_not_delay_finding_a_violation() {
     let mut history = History::default();
     record(&mut history, HistoryParameters { clients: 50, length: 5_000, ..PLAIN }, 7);
