@@ -1,5 +1,7 @@
 //! Decodes non-transactional calls, and converts them to the history format of the linearizability checker.
 
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
 use std::ops::Range;
 
 use sim_core::history::{History, Outcome as CheckerOutcome};
@@ -84,84 +86,65 @@ fn tuple(symbols: &SymbolTable, value: Symbol) -> Result<(Symbol, Symbol), CallE
     }
 }
 
-/// The calls of a history, translated into operations on the model. Each operation is paired with its result, if that
-/// is known.
-pub(crate) struct TranslatedCalls<A, T> {
-    pub(crate) operations: Vec<(A, Option<T>)>,
-    /// For each call, the index in `operations` just past that call's last operation.
-    ends: Vec<usize>,
+/// Builds the history for the linearizability checker from `calls`, which are in order of invocation. `translate` adds a
+/// call's operations on the model, each with its result if that is known. An operation's request number is the index of
+/// its call.
+pub(crate) fn history<A, T>(
+    recorded: &RecordedHistory,
+    calls: &[Call],
+    mut translate: impl FnMut(&Call, &mut Vec<(A, Option<T>)>) -> Result<(), CallError>,
+) -> Result<History<A, T>, HistoryError> {
+    let mut clients = Clients {
+        history: History::default(),
+        results: Vec::new(),
+        returns: BinaryHeap::new(),
+        idle: Vec::new(),
+    };
+    let mut operations = Vec::new();
+    for (number, call) in (0..).zip(calls) {
+        translate(call, &mut operations).map_err(|error| call.error(recorded, error))?;
+        clients.complete_before(call.invoked);
+        for (request, result) in operations.drain(..) {
+            clients.invoke(number, request, result, call.ended);
+        }
+    }
+    clients.complete_before(u64::MAX);
+    Ok(clients.history)
 }
 
-impl<A, T> TranslatedCalls<A, T> {
-    /// Translates each call with `read`, adding the line number to any error.
-    pub(crate) fn read(
-        history: &RecordedHistory,
-        calls: &[Call],
-        read: impl Fn(&Call, &mut Vec<(A, Option<T>)>) -> Result<(), CallError>,
-    ) -> Result<Self, HistoryError> {
-        let mut operations = Vec::with_capacity(calls.len());
-        let mut ends = Vec::with_capacity(calls.len());
-        for call in calls {
-            read(call, &mut operations).map_err(|error| call.error(history, error))?;
-            ends.push(operations.len());
+/// Gives each pending operation its own client, because the checker allows only one pending operation per client. A
+/// recorded process can have several: it may continue after an operation with an unknown outcome, and one call may
+/// translate to several operations.
+struct Clients<A, T> {
+    history: History<A, T>,
+    /// The result of each client's pending operation.
+    results: Vec<Option<T>>,
+    /// The positions at which the pending operations return.
+    returns: BinaryHeap<Reverse<(u64, ClientId)>>,
+    idle: Vec<ClientId>,
+}
+
+impl<A, T> Clients<A, T> {
+    fn invoke(&mut self, number: u32, request: A, result: Option<T>, ended: Option<u64>) {
+        let client = self.idle.pop().unwrap_or_else(|| {
+            self.results.push(None);
+            ClientId(u32::try_from(self.results.len() - 1).expect("fewer than 2^32 operations"))
+        });
+        self.results[client.index()] = result;
+        if let Some(ended) = ended {
+            self.returns.push(Reverse((ended, client)));
         }
-        Ok(Self { operations, ends })
+        self.history.invoke(RequestId { client, number }, request, Time::ZERO);
     }
 
-    /// Returns the range of indexes in `operations` that belong to the given call.
-    fn indexes(&self, call: usize) -> Range<usize> {
-        call.checked_sub(1).map_or(0, |before| self.ends[before])..self.ends[call]
-    }
-
-    /// Builds the history for the linearizability checker, adding invocations and returns in the order in which they
-    /// happened. Each operation's request number is the index of the call that it came from.
-    pub(crate) fn in_order(self, calls: &[Call]) -> History<A, T> {
-        // Every invocation and return has a unique position in the history. Storing each event at that index puts the
-        // events in order without sorting.
-        let last = calls.iter().map(|call| call.invoked.max(call.ended.unwrap_or(0))).max();
-        let index = |order: u64| usize::try_from(order).expect("an event position fits in usize");
-        let mut events = vec![None; index(last.unwrap_or(0)) + 1];
-        for (position, call) in calls.iter().enumerate() {
-            if !self.indexes(position).is_empty() {
-                events[index(call.invoked)] = Some((position, false));
-                if let Some(ended) = call.ended {
-                    events[index(ended)] = Some((position, true));
-                }
-            }
+    fn complete_before(&mut self, position: u64) {
+        while let Some(&Reverse((_, client))) = self.returns.peek().filter(|it| it.0.0 < position) {
+            self.returns.pop();
+            let result = self.results[client.index()].take();
+            let outcome = result.map_or(CheckerOutcome::Unknown, CheckerOutcome::Ok);
+            self.history.complete(client, outcome, Time::ZERO);
+            self.idle.push(client);
         }
-        // Give each pending operation its own client ID, because the checker allows only one pending operation per
-        // client. A process in the recorded history can have several: it may continue after an operation with an
-        // unknown outcome, and one call may translate to several operations.
-        let mut history = History::default();
-        let mut free: Vec<ClientId> = Vec::new();
-        let mut clients = 0;
-        let mut open = vec![ClientId(0); self.operations.len()];
-        let ends = self.ends;
-        let (invocation, mut response): (Vec<A>, Vec<Option<T>>) =
-            self.operations.into_iter().unzip();
-        // Calls are sorted by invocation, so the loop below can consume their operations sequentially.
-        let mut invocation = invocation.into_iter();
-        for (position, is_return) in events.into_iter().flatten() {
-            let number = u32::try_from(position).expect("fewer than 2^32 operations");
-            let indexes = position.checked_sub(1).map_or(0, |before| ends[before])..ends[position];
-            if is_return {
-                for (client, response) in open[indexes.clone()].iter().zip(&mut response[indexes]) {
-                    let outcome =
-                        response.take().map_or(CheckerOutcome::Unknown, CheckerOutcome::Ok);
-                    history.complete(*client, outcome, Time::ZERO);
-                    free.push(*client);
-                }
-                continue;
-            }
-            for (client, invocation) in open[indexes].iter_mut().zip(&mut invocation) {
-                *client = free.pop().unwrap_or_else(|| {
-                    clients += 1;
-                    ClientId(clients - 1)
-                });
-                history.invoke(RequestId { client: *client, number }, invocation, Time::ZERO);
-            }
-        }
-        history
     }
 }
 

@@ -285,6 +285,10 @@ impl RecordedHistory {
                 if checked.anomalies.is_empty() {
                     checked.anomalies.push(first.clone());
                 }
+                if model.promise().is_none() && !should_continue() {
+                    let text = "there are no further anomalies, although the search for them reached its limit";
+                    checked = checked.assuming("anomalies", text);
+                }
             }
             _ => checked.anomalies.clear(),
         }

@@ -7,25 +7,22 @@
 //! For this purpose, a failed write still counts as a write, because its value may have been read anyway. A failed
 //! compare-and-set does not count, because it usually means that the comparison failed and nothing was written.
 
-#[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
-use std::collections::HashMap;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::model::Model;
-use super::symbols::{FastHasher, Symbol};
+use super::symbols::{LookupTable, Symbol};
 use super::{
     AccessKind, Call, CallBody, CallResult, Format, Outcome, RecordedHistory, TransactionAccess,
 };
 
 /// The initial value of each register.
-#[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
 #[derive(Default)]
 pub(crate) struct InitialValues {
     /// The initial value of all registers, if the user specified one.
     specified: Option<Symbol>,
     /// The value that represents an empty register in this file format.
     empty_value: Option<Symbol>,
-    known: HashMap<Symbol, Symbol, FastHasher>,
+    known: LookupTable<Symbol, Symbol>,
     /// The candidate values for each register whose initial value is unknown.
     pub(crate) candidates: BTreeMap<Symbol, Vec<Symbol>>,
 }
@@ -67,11 +64,11 @@ impl InitialValues {
     /// value.
     pub(crate) fn guesses(&self, recorded: &RecordedHistory) -> BTreeMap<Symbol, Symbol> {
         let mut written: BTreeSet<(Symbol, Symbol)> = BTreeSet::new();
-        for_each_access(recorded, |_, access| {
+        for_each_access(recorded, &recorded.calls, |_, access| {
             written.extend(is_write(access).then_some((access.key, access.value)))
         });
         let mut guesses = BTreeMap::new();
-        for_each_access(recorded, |call, access| {
+        for_each_access(recorded, &recorded.calls, |call, access| {
             let TransactionAccess { key, value, .. } = *access;
             let is_guess = self
                 .known_value(key)
@@ -93,34 +90,37 @@ impl InitialValues {
         self.specified.or_else(|| self.known.get(&register).copied())
     }
 
+    /// Whether every register starts as `nil`.
+    pub(crate) fn are_nil(&self) -> bool {
+        let values = self.specified.iter().chain(&self.empty_value).chain(self.known.values());
+        values.copied().all(|value| value == Symbol::NIL)
+    }
+
     pub(crate) fn set(&mut self, register: Symbol, value: Symbol) {
         self.known.insert(register, value);
     }
 
-    #[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
     fn infer_from_reads(mut self, recorded: &RecordedHistory) -> Self {
-        // Find when the first write to each register returned. Only reads invoked before then can see the initial
-        // value.
-        let mut overwritten: HashMap<Symbol, u64, FastHasher> = HashMap::default();
-        for_each_access(recorded, |call, access| {
-            if let (true, Some(ended), true) = (is_write(access), call.ended, call.is_ok()) {
-                let first = overwritten.entry(access.key).or_insert(ended);
-                *first = ended.min(*first);
-            }
-        });
+        // Only the reads invoked before the first write to a register returned can see its initial value. Calls are sorted
+        // by invocation, so any write that precedes a read is visited before it.
+        let mut overwritten: LookupTable<Symbol, u64> = LookupTable::default();
         let mut early: Vec<InitialValueRead> = Vec::new();
-        for_each_access(recorded, |call, access| {
-            let until = overwritten.get(&access.key).copied().unwrap_or(u64::MAX);
-            let is_early = !is_write(access) && call.is_ok() && call.invoked < until;
-            if let (true, Some(returned)) = (is_early, call.ended) {
-                let TransactionAccess { key: register, value, .. } = *access;
+        for_each_access(recorded, &recorded.calls, |call, access| {
+            let Some(returned) = call.ended.filter(|_| call.is_ok()) else { return };
+            let TransactionAccess { key: register, value, .. } = *access;
+            let until = overwritten.entry(register).or_insert(u64::MAX);
+            if is_write(access) {
+                *until = returned.min(*until);
+            } else if call.invoked < *until {
                 early.push(InitialValueRead { register, value, returned });
             }
         });
         let read: BTreeSet<(Symbol, Symbol)> =
             early.iter().map(|it| (it.register, it.value)).collect();
         let mut written: BTreeMap<(Symbol, Symbol), u64> = BTreeMap::new();
-        for_each_access(recorded, |call, access| {
+        let last_return = early.iter().map(|it| it.returned).max();
+        let concurrent = recorded.calls.partition_point(|call| Some(call.invoked) <= last_return);
+        for_each_access(recorded, &recorded.calls[..concurrent], |call, access| {
             let what = (access.key, access.value);
             if is_write(access) && read.contains(&what) {
                 // Calls are sorted by invocation, so this keeps the earliest write of each value.
@@ -155,7 +155,7 @@ impl InitialValues {
 pub(crate) fn may_be_zero(recorded: &RecordedHistory) -> bool {
     let (mut has_zero, mut has_nil) = (false, recorded.has_missing_keys);
     let mut may_be_left = false;
-    for_each_access(recorded, |call, access| {
+    for_each_access(recorded, &recorded.calls, |call, access| {
         let is_read = call.is_ok() && !is_write(access);
         may_be_left |= recorded.has_tuples && is_write(access) && access.value == Symbol::ZERO;
         has_zero |= is_read && access.value == Symbol::ZERO;
@@ -176,14 +176,18 @@ fn is_write(access: &TransactionAccess) -> bool {
     access.kind != AccessKind::Read
 }
 
-/// Calls `visit` for every register access. Malformed calls are skipped here and reported elsewhere.
-fn for_each_access(recorded: &RecordedHistory, mut visit: impl FnMut(&Call, &TransactionAccess)) {
+/// Calls `visit` for every register access of `calls`. Malformed calls are skipped here and reported elsewhere.
+fn for_each_access(
+    recorded: &RecordedHistory,
+    calls: &[Call],
+    mut visit: impl FnMut(&Call, &TransactionAccess),
+) {
     let mut accesses = Vec::new();
     let is_cas = |call: &Call| match call.body {
         CallBody::One { function, .. } => recorded.symbols.written(function) == "cas",
         CallBody::Transaction { .. } => false,
     };
-    for call in &recorded.calls {
+    for call in calls {
         if call.outcome == Outcome::Failed && is_cas(call) {
             continue;
         }

@@ -14,7 +14,6 @@ use sim_core::internal::check::minimal;
 use super::initial::InitialValues;
 use super::model::Model;
 use super::objects::{self, BuiltInModel};
-use super::order;
 use super::symbols::Symbol;
 use super::verdict::ShouldContinue;
 use super::{Call, CallResult, Outcome, RecordedHistory};
@@ -39,8 +38,7 @@ pub(crate) fn minimal_violation(
     let find_violation = |units: &[&Vec<usize>]| {
         let mut indexes: Vec<usize> = units.iter().copied().flatten().copied().collect();
         indexes.sort_unstable();
-        let mut calls: Vec<Call> = indexes.iter().map(|index| recorded.calls[*index]).collect();
-        order::rearrange(&mut calls, |moment| moment);
+        let calls: Vec<Call> = indexes.iter().map(|index| recorded.calls[*index]).collect();
         let history = objects::history(recorded, &calls, model, initial).ok()?;
         match Checker::<BuiltInModel>::new(BUDGET).check_while(&history, should_continue) {
             Verdict::Violated(found) => Some((indexes, found)),

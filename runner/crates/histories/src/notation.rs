@@ -99,17 +99,12 @@ impl SyntaxTree {
         self.open.clear();
         let mut begins = at;
         loop {
-            if self.open.len() > MAX_DEPTH
-                && let Some(ParserFrame::Brackets { node, .. }) = self.open.last()
-            {
-                return Ok(ParseStatus::TooDeep(self.nodes[*node].from));
-            }
             at = skip_blanks(text, at, notation);
-            if self.nodes.is_empty() && self.open.is_empty() {
+            if self.open.is_empty() {
                 begins = at;
             }
             let Some(&first) = text.get(at) else {
-                let is_blank = self.nodes.is_empty() && self.open.is_empty();
+                let is_blank = self.open.is_empty();
                 return Ok(if is_blank {
                     ParseStatus::Blank
                 } else {
@@ -118,13 +113,21 @@ impl SyntaxTree {
             };
             let from = at;
             let kind = match first {
-                b'[' | b'(' => {
-                    at = self.open(NodeKind::List, at, 1, if first == b'[' { b']' } else { b')' });
+                b'[' | b'(' | b'{' => {
+                    let (kind, closing) = match first {
+                        b'[' => (NodeKind::List, b']'),
+                        b'(' => (NodeKind::List, b')'),
+                        _ => (NodeKind::Map, b'}'),
+                    };
+                    if !self.open(kind, at, closing) {
+                        return Ok(ParseStatus::TooDeep(at));
+                    }
+                    at += 1;
                     continue;
                 }
-                b'{' => {
-                    at = self.open(NodeKind::Map, at, 1, b'}');
-                    continue;
+                b':' => {
+                    at = end_of_word(text, at + 1);
+                    NodeKind::Name
                 }
                 b']' | b')' | b'}' => match self.open.pop() {
                     None => return Ok(ParseStatus::UnmatchedBracket(at)),
@@ -163,7 +166,10 @@ impl SyntaxTree {
                 b'#' if notation == Notation::Edn => match text.get(at + 1) {
                     None => return Ok(ParseStatus::Incomplete(begins)),
                     Some(b'{') => {
-                        at = self.open(NodeKind::Set, at, 2, b'}');
+                        if !self.open(NodeKind::Set, at, b'}') {
+                            return Ok(ParseStatus::TooDeep(at));
+                        }
+                        at += 2;
                         continue;
                     }
                     Some(b'_') => {
@@ -210,10 +216,11 @@ impl SyntaxTree {
         }
     }
 
-    fn open(&mut self, kind: NodeKind, at: usize, length: usize, closing: u8) -> usize {
+    /// Begins a collection, and returns whether it is within the limit on nesting.
+    fn open(&mut self, kind: NodeKind, at: usize, closing: u8) -> bool {
         self.open.push(ParserFrame::Brackets { node: self.nodes.len(), closing });
         self.nodes.push(SyntaxNode { kind, from: at, to: at, subtree_end: 0 });
-        at + length
+        self.open.len() <= MAX_DEPTH
     }
 
     /// Returns whether the value that was just parsed completes the top-level form. If the value follows EDN's discard
@@ -264,18 +271,17 @@ impl Iterator for ChildNodes<'_> {
 
 /// Returns the offset of the next byte that is not whitespace or a comment. Commas count as whitespace, as do colons in
 /// JSON.
+#[inline]
 pub(super) fn skip_blanks(text: &[u8], mut at: usize, notation: Notation) -> usize {
-    while at < text.len() {
-        match text[at] {
-            b' ' | b'\t' | b'\r' | b'\n' | b',' => at += 1,
-            b':' if notation == Notation::Json => at += 1,
-            b';' if notation == Notation::Edn => {
-                while at < text.len() && text[at] != b'\n' {
-                    at += 1;
-                }
-            }
-            _ => break,
-        }
+    let is_blank = match notation {
+        Notation::Edn => &EDN_BLANKS,
+        Notation::Json => &JSON_BLANKS,
+    };
+    while let Some(&byte) = text.get(at).filter(|byte| is_blank[usize::from(**byte)]) {
+        at += match byte {
+            b';' => text[at..].iter().take_while(|byte| **byte != b'\n').count(),
+            _ => 1,
+        };
     }
     at
 }
@@ -296,16 +302,21 @@ fn end_of_word(text: &[u8], at: usize) -> usize {
     length.map_or(text.len(), |length| at + length)
 }
 
-/// A lookup table of the bytes that end a token.
-static ENDS_WORD: [bool; 256] = {
-    let (mut table, ends) = ([false; 256], b" \t\r\n,[](){}\";");
-    let mut next = 0;
-    while next < ends.len() {
-        table[ends[next] as usize] = true;
+/// The bytes that end a token.
+static ENDS_WORD: [bool; 256] = byte_set(b" \t\r\n,[](){}\";");
+
+/// The bytes that begin whitespace or a comment.
+static EDN_BLANKS: [bool; 256] = byte_set(b" \t\r\n,;");
+static JSON_BLANKS: [bool; 256] = byte_set(b" \t\r\n,:");
+
+const fn byte_set(members: &[u8]) -> [bool; 256] {
+    let (mut table, mut next) = ([false; 256], 0);
+    while next < members.len() {
+        table[members[next] as usize] = true;
         next += 1;
     }
     table
-};
+}
 
 fn kind_of_word(word: &[u8]) -> Option<NodeKind> {
     let digits = word.strip_prefix(b"-").or_else(|| word.strip_prefix(b"+")).unwrap_or(word);

@@ -20,7 +20,7 @@ pub(crate) use self::translate::history;
 use super::symbols::Symbol;
 
 /// Identifies an object, and determines its type and initial state.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) enum ObjectKey {
     Register {
         name: Symbol,
@@ -48,14 +48,14 @@ pub(crate) enum ObjectKey {
 
 impl ObjectKey {
     /// Returns the name that the history file uses for this object, or `nil` if the object is unnamed.
-    pub(crate) const fn name(&self) -> Symbol {
+    pub(crate) const fn name(self) -> Symbol {
         match self {
             Self::Register { name, .. }
             | Self::Text { name }
             | Self::Members { name }
             | Self::Element { name, .. }
             | Self::Queue { name }
-            | Self::Mutex { name } => *name,
+            | Self::Mutex { name } => name,
         }
     }
 }
@@ -69,25 +69,25 @@ pub(crate) struct Invocation {
     pub(crate) index: u32,
     pub(crate) key: ObjectKey,
     pub(crate) function: ObjectOperation,
-    /// If the object is a string, a sorted list of every value that was read from it in the history.
-    read: Option<Rc<[Rc<str>]>>,
 }
 
-impl Invocation {
-    const fn new(key: ObjectKey, function: ObjectOperation) -> Self {
-        Self { index: 0, key, function, read: None }
-    }
+/// The argument of a put or an append.
+#[derive(PartialEq, Eq, Debug)]
+pub(crate) struct WrittenText {
+    text: Rc<str>,
+    /// A sorted list of every value that was read from the object in the history.
+    read: Rc<[Rc<str>]>,
+}
 
-    /// Returns the state of a string object with the given contents.
+impl WrittenText {
+    /// Returns the state of the object with the given contents.
     ///
     /// If `text` is not a prefix of any value that was read, no further appends can make it match a read. All such
     /// strings are equivalent, so they share the single state `Unread`. This keeps the state space small when many
     /// clients append concurrently.
     fn state(&self, text: Rc<str>) -> ObjectState {
-        let is_read = self.read.as_ref().is_none_or(|read| {
-            let next = read.partition_point(|other| **other < *text);
-            read.get(next).is_some_and(|other| other.starts_with(&*text))
-        });
+        let next = self.read.partition_point(|other| **other < *text);
+        let is_read = self.read.get(next).is_some_and(|other| other.starts_with(&*text));
         if is_read { ObjectState::Text(text) } else { ObjectState::Unread }
     }
 }
@@ -98,8 +98,8 @@ pub(crate) enum ObjectOperation {
     Read,
     Write(Symbol),
     Cas(Symbol, Symbol),
-    Put(Rc<str>),
-    Append(Rc<str>),
+    Put(Rc<WrittenText>),
+    Append(Rc<WrittenText>),
     Add(Symbol),
     Remove(Symbol),
     Enqueue(Symbol),
@@ -159,7 +159,7 @@ impl linearizable::Model for BuiltInModel {
     type State = ObjectState;
 
     fn key(operation: &Invocation) -> (u32, ObjectKey) {
-        (operation.index, operation.key.clone())
+        (operation.index, operation.key)
     }
 
     fn initial((_, key): &(u32, ObjectKey)) -> ObjectState {
@@ -190,11 +190,11 @@ impl linearizable::Model for BuiltInModel {
             (ObjectState::Text(text), ObjectOperation::Read) => {
                 (state.clone(), Response::Text(Rc::clone(text)))
             }
-            (ObjectState::Text(_) | ObjectState::Unread, ObjectOperation::Put(text)) => {
-                (operation.state(Rc::clone(text)), Response::Done)
+            (ObjectState::Text(_) | ObjectState::Unread, ObjectOperation::Put(put)) => {
+                (put.state(Rc::clone(&put.text)), Response::Done)
             }
             (ObjectState::Text(text), ObjectOperation::Append(more)) => {
-                (operation.state([&**text, &**more].concat().into()), Response::Done)
+                (more.state([&**text, &*more.text].concat().into()), Response::Done)
             }
             (ObjectState::Unread, ObjectOperation::Append(_)) => {
                 (ObjectState::Unread, Response::Done)
@@ -258,8 +258,8 @@ impl linearizable::Model for BuiltInModel {
             (ObjectOperation::Write(value), None | Some(Response::Done)) => {
                 RegisterAccess::Write(state(value))
             }
-            (ObjectOperation::Put(text), None | Some(Response::Done)) => {
-                RegisterAccess::Write(operation.state(Rc::clone(text)))
+            (ObjectOperation::Put(put), None | Some(Response::Done)) => {
+                RegisterAccess::Write(put.state(Rc::clone(&put.text)))
             }
             (ObjectOperation::Cas(expected, new), None | Some(Response::Done)) => {
                 RegisterAccess::Swap { expected: state(expected), new: state(new) }

@@ -45,7 +45,7 @@ pub(super) fn decode_operation(
         }
         return read;
     }
-    let function = builder.symbols.word(&String::from_utf8_lossy(operation_fields.function));
+    let function = builder.symbols.word_from_bytes(operation_fields.function);
     let mut symbol = |node: usize| builder.symbols.of(form, node, text);
     let key = operation_fields.key.map(&mut symbol);
     let argument = operation_fields.value.filter(|_| is_value).map_or(Symbol::NIL, &mut symbol);

@@ -79,7 +79,7 @@ impl EventOrderingKeys {
 
 /// Sorts all events by `key` and renumbers them. When keys are equal, invocations are sorted before returns, so that
 /// the operations involved are treated as concurrent.
-pub(super) fn rearrange(calls: &mut [Call], key: impl Fn(u64) -> u64) {
+fn rearrange(calls: &mut [Call], key: impl Fn(u64) -> u64) {
     let mut events: Vec<(u64, bool, u64, usize)> = Vec::with_capacity(2 * calls.len());
     for (index, call) in calls.iter().enumerate() {
         events.push((key(call.invoked), false, call.invoked, index));

@@ -1,13 +1,11 @@
 //! Pairs invocations with their completions to form operations.
 
-use std::collections::BTreeMap;
-
 use super::calls::CallError;
 use super::exported::ExportMetadata;
 use super::model::Model;
 use super::nemesis::ActiveFaults;
 use super::order::EventOrderingKeys;
-use super::symbols::{Symbol, SymbolTable};
+use super::symbols::{LookupTable, Symbol, SymbolTable};
 use super::{
     AccessKind, Call, CallAnnotation, CallBody, CallResult, Format, HistoryError, Outcome,
     RecordedHistory, TransactionAccess,
@@ -50,7 +48,7 @@ pub(super) struct HistoryBuilder {
     pub(super) accesses: Vec<TransactionAccess>,
     calls: Vec<Call>,
     processes: Vec<ProcessState>,
-    indexes: BTreeMap<Symbol, u32>,
+    indexes: LookupTable<Symbol, u32>,
     order: EventOrderingKeys,
     /// The indexes in `calls` of the pending operations whose invocation did not name a process.
     unnamed: Vec<usize>,
@@ -84,7 +82,7 @@ impl HistoryBuilder {
             accesses: Vec::new(),
             calls: Vec::new(),
             processes: Vec::new(),
-            indexes: BTreeMap::new(),
+            indexes: LookupTable::default(),
             order: EventOrderingKeys::default(),
             unnamed: Vec::new(),
             has_invocations: false,

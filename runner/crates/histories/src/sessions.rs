@@ -6,12 +6,9 @@
 //! - AWDIT's `test` format (<https://github.com/lassemoldrup/AWDIT>): one line `r KEY VALUE` or `w KEY VALUE` per
 //!   access. A line of dashes separates transactions, and a line of equals signs separates sessions.
 
-#[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
-use std::collections::HashMap;
-
 use super::exported::ExportMetadata;
 use super::stream::HistoryReader;
-use super::symbols::{FastHasher, Symbol, SymbolTable};
+use super::symbols::{LookupTable, Symbol, SymbolTable};
 use super::{
     AccessKind, Call, CallAnnotation, CallBody, Format, HistoryError, Outcome, ParseError,
     RecordedHistory, TransactionAccess,
@@ -122,12 +119,11 @@ fn number(index: usize) -> u32 {
     u32::try_from(index).expect("fewer than 2^32 accesses")
 }
 
-#[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
 pub(super) fn plume(mut stream: HistoryReader<'_>) -> Result<RecordedHistory, HistoryError> {
     let mut sessions = SessionHistoryBuilder::default();
-    let mut indexes: HashMap<u64, u32, FastHasher> = HashMap::default();
+    let mut indexes: LookupTable<u64, u32> = LookupTable::default();
     // Maps a transaction's number in the file to its index and session.
-    let mut transactions: HashMap<u64, (u32, u32), FastHasher> = HashMap::default();
+    let mut transactions: LookupTable<u64, (u32, u32)> = LookupTable::default();
     // Cache the transaction from the previous line, because consecutive lines usually belong to the same transaction.
     let mut last = None;
     while let Some(line) = stream.next_line()? {

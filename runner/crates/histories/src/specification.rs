@@ -9,7 +9,7 @@ use sim_core::check::linearizable;
 pub use sim_core::history::Value;
 use sim_core::internal::check::linearizable::{Checker, Verdict as CheckerVerdict};
 
-use super::calls::{CallError, SingleObjectCall, TranslatedCalls};
+use super::calls::{self, CallError, SingleObjectCall};
 use super::model::Model;
 use super::symbols::{Symbol, SymbolTable};
 use super::verdict::{ShouldContinue, Verdict, ViolationExplanation};
@@ -178,11 +178,10 @@ fn check<S: Specification>(
     budget: u64,
     should_continue: ShouldContinue<'_>,
 ) -> Result<Verdict, HistoryError> {
-    let translated = TranslatedCalls::read(recorded, &recorded.calls, |call, into| {
+    let history = calls::history(recorded, &recorded.calls, |call, into| {
         into.extend(translate::<S>(recorded, call)?);
         Ok(())
     })?;
-    let history = translated.in_order(&recorded.calls);
     Ok(
         match Checker::<SpecificationAdapter<S>>::new(budget).check_while(&history, should_continue)
         {

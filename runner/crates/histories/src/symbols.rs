@@ -2,8 +2,6 @@
 //! are equal.
 
 use std::borrow::Cow;
-#[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
-use std::collections::HashMap;
 use std::fmt;
 use std::hash::{BuildHasher, Hasher, RandomState};
 use std::rc::Rc;
@@ -74,10 +72,14 @@ const LIST: Symbol = Symbol(0);
 const SET: Symbol = Symbol(1);
 const MAP: Symbol = Symbol(2);
 
+/// A hash map with a fast hasher. Its order is random, so no result may depend on it.
+#[expect(clippy::disallowed_types, reason = "no result depends on its order")]
+pub(crate) type LookupTable<K, V> = std::collections::HashMap<K, V, FastHasher>;
+
 /// A hasher that is much faster than the standard library's hasher for short keys. It is randomly seeded, so an input
 /// file cannot be crafted to cause collisions.
 #[derive(Clone)]
-pub(super) struct FastHasher(u64);
+pub(crate) struct FastHasher(u64);
 
 impl Default for FastHasher {
     fn default() -> Self {
@@ -101,9 +103,7 @@ impl Hasher for FastHasher {
     fn write(&mut self, bytes: &[u8]) {
         let (words, rest) = bytes.as_chunks::<8>();
         words.iter().for_each(|word| self.write_u64(u64::from_le_bytes(*word)));
-        let mut last = [0; 8];
-        last[..rest.len()].copy_from_slice(rest);
-        self.write_u64(u64::from_le_bytes(last));
+        self.write_u64(rest.iter().fold(0, |word, byte| word << 8 | u64::from(*byte)));
     }
 
     fn write_u8(&mut self, value: u8) {
@@ -126,11 +126,11 @@ impl Hasher for FastHasher {
 }
 
 /// Stores each distinct value in a history once, and converts between values and their symbols.
-#[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
 pub(crate) struct SymbolTable {
     values: Vec<InternedValue>,
-    words: HashMap<Rc<str>, Symbol, FastHasher>,
-    lists: HashMap<Rc<[Symbol]>, Symbol, FastHasher>,
+    /// The keys are bytes, so that a known word need not be validated as UTF-8 again.
+    words: LookupTable<Rc<[u8]>, Symbol>,
+    lists: LookupTable<Rc<[Symbol]>, Symbol>,
     /// A stack of the items in the collections that are currently being interned.
     items: Vec<Symbol>,
     /// Whether the input is JSON rather than EDN.
@@ -155,13 +155,21 @@ impl Default for SymbolTable {
 impl SymbolTable {
     /// Interns a scalar value, such as a keyword or string, given its text as written in the file.
     pub(crate) fn word(&mut self, word: &str) -> Symbol {
-        if let Some(known) = self.words.get(word) {
+        self.word_from_bytes(word.as_bytes())
+    }
+
+    /// Like [`word`](Self::word), but replaces invalid UTF-8.
+    pub(super) fn word_from_bytes(&mut self, bytes: &[u8]) -> Symbol {
+        if let Some(known) = self.words.get(bytes) {
             return *known;
         }
+        let word: Rc<str> = match std::str::from_utf8(bytes) {
+            Ok(word) => word.into(),
+            Err(_) => return self.word(&String::from_utf8_lossy(bytes)),
+        };
         let symbol = Symbol::index(self.values.len());
-        let word: Rc<str> = word.into();
         self.values.push(InternedValue::Word(Rc::clone(&word)));
-        self.words.insert(word, symbol);
+        self.words.insert(word.into(), symbol);
         symbol
     }
 
@@ -172,42 +180,52 @@ impl SymbolTable {
 
     /// Interns the value at index `node` in the syntax tree `form`.
     pub(super) fn of(&mut self, form: &SyntaxTree, node: usize, text: &[u8]) -> Symbol {
-        let written = || String::from_utf8_lossy(&text[form.span(node)]);
-        let kind = match form.kind(node) {
-            NodeKind::Nil => return Symbol::NIL,
-            NodeKind::Number => {
-                let digits = &text[form.span(node)];
-                if let Some(number) = small(digits) {
-                    return Symbol(number);
-                }
-                let digits = written();
-                let whole = digits.strip_suffix('N').unwrap_or(&digits);
-                let whole = whole.strip_prefix('+').unwrap_or(whole);
-                return match whole.parse::<i128>() {
-                    Ok(number) => match u64::try_from(number) {
-                        Ok(number) => self.number(number),
-                        Err(_) => self.word(&number.to_string()),
-                    },
-                    Err(_) => match decimal(whole) {
-                        // JSON has only one number type, so 1e2 equals 100.
-                        Some(number) if self.is_json && number.ends_with(".0") => {
-                            let whole = number.trim_end_matches(".0");
-                            match whole.parse() {
-                                Ok(number) => self.number(number),
-                                Err(_) => self.word(whole),
-                            }
-                        }
-                        Some(number) => self.word(&number),
-                        None => self.word(whole),
-                    },
-                };
+        let written = &text[form.span(node)];
+        match form.kind(node) {
+            NodeKind::Nil => Symbol::NIL,
+            NodeKind::Number => small(written).map_or_else(|| self.of_number(written), Symbol),
+            NodeKind::Text if written.contains(&b'\\') => {
+                self.word(&plain(&String::from_utf8_lossy(written)))
             }
-            NodeKind::Text => return self.word(&plain(&written())),
-            NodeKind::Name => return self.word(&written()),
-            NodeKind::List => LIST,
-            NodeKind::Set => SET,
-            NodeKind::Map => MAP,
-        };
+            NodeKind::Text | NodeKind::Name => self.word_from_bytes(written),
+            NodeKind::List => self.of_collection(LIST, form, node, text),
+            NodeKind::Set => self.of_collection(SET, form, node, text),
+            NodeKind::Map => self.of_collection(MAP, form, node, text),
+        }
+    }
+
+    /// Interns a number in any notation, so that equal numbers have one symbol.
+    fn of_number(&mut self, written: &[u8]) -> Symbol {
+        let digits = String::from_utf8_lossy(written);
+        let whole = digits.strip_suffix('N').unwrap_or(&digits);
+        let whole = whole.strip_prefix('+').unwrap_or(whole);
+        match whole.parse::<i128>() {
+            Ok(number) => match u64::try_from(number) {
+                Ok(number) => self.number(number),
+                Err(_) => self.word(&number.to_string()),
+            },
+            Err(_) => match decimal(whole) {
+                // JSON has only one number type, so 1e2 equals 100.
+                Some(number) if self.is_json && number.ends_with(".0") => {
+                    let whole = number.trim_end_matches(".0");
+                    match whole.parse() {
+                        Ok(number) => self.number(number),
+                        Err(_) => self.word(whole),
+                    }
+                }
+                Some(number) => self.word(&number),
+                None => self.word(whole),
+            },
+        }
+    }
+
+    fn of_collection(
+        &mut self,
+        kind: Symbol,
+        form: &SyntaxTree,
+        node: usize,
+        text: &[u8],
+    ) -> Symbol {
         let begins = self.items.len();
         self.items.push(kind);
         for item in form.items(node) {

@@ -4,13 +4,13 @@ use sim_core::internal::check::consistency::{ConsistencyModel, RequiredOrder};
 
 use super::checking::inapplicable;
 use super::initial::InitialValues;
+use super::linearizability::LinearizabilityChecker;
 use super::model::Model;
 use super::specification::{CheckMethod, ErasedSpecification};
 use super::symbols::Symbol;
 use super::workloads::{self, InitialState, WorkloadFindings};
 use super::{
-    AccessKind, Call, CallBody, CallResult, HistoryError, Outcome, RecordedHistory,
-    linearizability, transactions,
+    AccessKind, Call, CallBody, CallResult, HistoryError, Outcome, RecordedHistory, transactions,
 };
 
 /// A consistency model that a database guarantees.
@@ -349,7 +349,8 @@ impl RecordedHistory {
         let CheckRequest { model, consistency, budget, .. } = request;
         let mut initial = self.initial(request)?;
         if *consistency == Consistency::Linearizable {
-            return linearizability::check(self, *model, &mut initial, *budget, should_continue);
+            return LinearizabilityChecker::new(self, *model, *budget, should_continue)
+                .check(&mut initial);
         }
         let history = transactions::read(self, *model, &initial)?;
         Ok(transactions::check(self, &history, *consistency, *budget, should_continue))
@@ -392,8 +393,10 @@ impl RecordedHistory {
             },
             _ if *consistency == Consistency::Linearizable => {
                 let mut initial = self.initial(request)?;
-                linearizability::check(self, *model, &mut initial, *budget, should_continue)?;
-                linearizability::anomalies(self, *model, &initial, *budget, should_continue)?
+                let mut checker =
+                    LinearizabilityChecker::new(self, *model, *budget, should_continue);
+                checker.check(&mut initial)?;
+                checker.anomalies(&initial)?
             }
             _ => {
                 let initial = self.initial(request)?;

@@ -5,19 +5,16 @@ use std::collections::BTreeMap;
 
 use super::{CheckReport, CheckSettings, ConsistencyGuarantee, abbreviated_list, uncommitted};
 use crate::initial::{self, InitialValues};
+use crate::linearizability::LinearizabilityChecker;
 use crate::symbols::Symbol;
+use crate::transactions;
 use crate::{Consistency, Format, HistoryError, Model, RecordedHistory, ShouldContinue, Verdict};
-use crate::{linearizability, transactions};
 
 pub(super) const fn has_registers(model: Model) -> bool {
     matches!(model, Model::CasRegister | Model::RwRegister)
 }
 
 /// Checks the operations of a built-in data type.
-///
-/// By convention, either all registers start as `nil` or all start as 0. If the history only passes the check with
-/// different initial values, the verdict is unknown. The cause could be a real bug or just data left over from an
-/// earlier test, and only the user can tell which.
 pub(super) fn check(
     history: &mut RecordedHistory,
     settings: &CheckSettings,
@@ -26,15 +23,45 @@ pub(super) fn check(
     let model = settings.model;
     let specified = settings.initial.as_ref().map(|text| history.symbols.read(text)).transpose()?;
     let history = &*history;
-    if !has_registers(model) {
-        return run(history, settings, &mut InitialValues::default(), should_continue);
+    let mut checker = LinearizabilityChecker::new(history, model, settings.budget, should_continue);
+    let (mut checked, initial) = decide(history, settings, specified, &mut |initial| {
+        run(history, settings, &mut checker, initial, should_continue)
+    })?;
+    if settings.lists_anomalies && checked.is_violated() {
+        checked.anomalies = match settings.guarantee {
+            ConsistencyGuarantee::Consistency(Consistency::Linearizable) => {
+                checker.anomalies(&initial)?
+            }
+            ConsistencyGuarantee::Consistency(level) => {
+                let read = transactions::read(history, model, &initial)?;
+                transactions::anomalies(history, &read, level, settings.budget, should_continue)
+            }
+            ConsistencyGuarantee::ReadUncommitted => Vec::new(),
+        };
     }
-    let starting_as = |value: Symbol, source: &str| {
+    Ok(checked)
+}
+
+/// Returns the report to show, and the initial values on which it is based.
+///
+/// By convention, either all registers start as `nil` or all start as 0. If the history only passes the check with
+/// different initial values, the verdict is unknown. The cause could be a real bug or just data left over from an
+/// earlier test, and only the user can tell which.
+fn decide(
+    history: &RecordedHistory,
+    settings: &CheckSettings,
+    specified: Option<Symbol>,
+    check_from: &mut dyn FnMut(&mut InitialValues) -> Result<CheckReport, HistoryError>,
+) -> Result<(CheckReport, InitialValues), HistoryError> {
+    let model = settings.model;
+    if !has_registers(model) {
+        let mut initial = InitialValues::default();
+        return Ok((check_from(&mut initial)?, initial));
+    }
+    let mut starting_as = |value: Symbol, source: &str| {
         let mut initial = InitialValues::of(history, model, Some(value));
         let text = format!("every register starts as {} ({source})", history.symbols.brief(value));
-        Ok::<_, HistoryError>(
-            run(history, settings, &mut initial, should_continue)?.assuming("initial", text),
-        )
+        Ok::<_, HistoryError>((check_from(&mut initial)?.assuming("initial", text), initial))
     };
     if let Some(value) = specified {
         return starting_as(value, "from --initial");
@@ -44,27 +71,26 @@ pub(super) fn check(
     // In sim's own history format, reading an empty register returns null, so the initial values do not need to be
     // guessed.
     let is_settled = history.format == Format::History && !settings.infers_initial;
-    if !conventional.is_violated() || is_settled {
+    if !conventional.0.is_violated() || is_settled {
         return Ok(conventional);
     }
     let mut from_zero = None;
     if usual == Symbol::NIL && initial::may_be_zero(history) {
         let zero = starting_as(Symbol::ZERO, "inferred; change this with --initial")?;
-        if !zero.is_violated() {
+        if !zero.0.is_violated() {
             return Ok(zero);
         }
         from_zero = Some(zero);
     }
     let mut initial = InitialValues::inferred(history);
-    let mut inferred = run(history, settings, &mut initial, should_continue)?;
-    let guesses = initial.guesses(history);
+    let mut inferred = check_from(&mut initial)?;
     // A value that is first read after a write has completed is more likely garbage than an initial value.
-    let are_late = history.has_times
-        && from_zero.is_none()
-        && guesses.keys().all(|register| initial.known_value(*register).is_none());
-    if guesses.is_empty() && inferred.verdict != Verdict::Holds
-        || are_late && inferred.is_violated()
-    {
+    let has_no_early_value = history.has_times && from_zero.is_none() && initial.are_nil();
+    if has_no_early_value && inferred.is_violated() {
+        return Ok(conventional);
+    }
+    let guesses = initial.guesses(history);
+    if guesses.is_empty() && inferred.verdict != Verdict::Holds {
         return Ok(conventional);
     }
     // If the history fails either way, report the check that assumes an initial value of 0. That check describes a late
@@ -90,9 +116,10 @@ pub(super) fn check(
             empty = history.symbols.show(usual)
         );
         inferred.verdict = Verdict::Unknown(why);
-        return Ok(inferred);
+        return Ok((inferred, initial));
     }
-    Ok(inferred.assuming("initial", format!("{values} (inferred from the first reads)")))
+    let text = format!("{values} (inferred from the first reads)");
+    Ok((inferred.assuming("initial", text), initial))
 }
 
 /// Describes the guessed initial values, as in `the register starts as 3`.
@@ -114,29 +141,20 @@ fn describe_guesses(history: &RecordedHistory, guesses: &BTreeMap<Symbol, Symbol
 fn run(
     history: &RecordedHistory,
     settings: &CheckSettings,
+    checker: &mut LinearizabilityChecker<'_>,
     initial: &mut InitialValues,
     should_continue: ShouldContinue<'_>,
 ) -> Result<CheckReport, HistoryError> {
-    let CheckSettings { model, budget, lists_anomalies, .. } = *settings;
+    let CheckSettings { model, budget, .. } = *settings;
     let mut checked;
     match settings.guarantee {
         ConsistencyGuarantee::Consistency(Consistency::Linearizable) => {
-            checked = CheckReport::new(linearizability::check(
-                history,
-                model,
-                initial,
-                budget,
-                should_continue,
-            )?);
+            checked = CheckReport::new(checker.check(initial)?);
             if settings.lists_order && checked.verdict == Verdict::Holds {
-                match linearizability::order(history, model, initial, budget, should_continue)? {
+                match checker.order(initial)? {
                     Some(order) => checked.order = order,
                     None => checked.verdict = Verdict::Exhausted,
                 }
-            }
-            if lists_anomalies && checked.is_violated() {
-                checked.anomalies =
-                    linearizability::anomalies(history, model, initial, budget, should_continue)?;
             }
         }
         ConsistencyGuarantee::Consistency(level) => {
@@ -148,10 +166,6 @@ fn run(
                 budget,
                 should_continue,
             ));
-            if lists_anomalies && checked.is_violated() {
-                checked.anomalies =
-                    transactions::anomalies(history, &read, level, budget, should_continue);
-            }
         }
         ConsistencyGuarantee::ReadUncommitted => {
             // Convert the history to transactions only to validate it, and discard the result. The conversion rejects

@@ -328,3 +328,39 @@ fn read_uncommitted_allows_dirty_reads_but_not_dirty_writes() {
     expect(overwrites, "initial=nil read-uncommitted", 1, "dirty write (G0)");
     expect("0 write 1", "read-uncommitted", 2, "does not apply");
 }
+
+#[test]
+fn a_cancelled_check_is_undecided_or_says_that_its_list_may_be_incomplete() {
+    let file = edn("0 write 1; 0 read nil > 7; 0 read nil > 8; 0 read nil > 9");
+    let mut history = read(file.as_bytes(), None).expect("a valid history");
+    let mut settings = CheckSettings::from(CheckRequest::about(&history).expect("a register"));
+    (settings.lists_anomalies, settings.initial) = (true, Some("nil".into()));
+    let mut check_with = |polls: u32| {
+        let left = std::cell::Cell::new(polls);
+        let should_continue = || left.replace(left.get().saturating_sub(1)) > 0;
+        let report = history.check(&settings, &should_continue).expect("the settings apply");
+        let is_cut = report.assumptions.iter().any(|it| it.name == "anomalies");
+        (report.verdict == Verdict::Exhausted, report.anomalies.len(), is_cut)
+    };
+    assert_eq!(check_with(0), (true, 0, false));
+    assert_eq!(check_with(4), (false, 2, true));
+    assert_eq!(check_with(100), (false, 3, false));
+}
+
+#[test]
+fn a_violation_is_not_searched_again_from_the_same_initial_values() {
+    let file = edn("0 write 1; 0 write 2; 1 read nil > 1");
+    let polls = |initial: Option<&str>| {
+        let mut history = read(file.as_bytes(), None).expect("a valid history");
+        let mut settings = CheckSettings::from(CheckRequest::about(&history).expect("a register"));
+        settings.initial = initial.map(String::from);
+        let polls = std::cell::Cell::new(0);
+        let should_continue = || {
+            polls.set(polls.get() + 1);
+            true
+        };
+        assert!(history.check(&settings, &should_continue).expect("it applies").is_violated());
+        polls.get()
+    };
+    assert_eq!([polls(None), polls(Some("nil"))], [1, 1], "each search begins with a poll");
+}

@@ -3,24 +3,19 @@
 //! Such a read is invalid in every ordering of the operations. It is detected separately because the general search
 //! could take a long time to rule out all orderings.
 
-#[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
-use std::collections::HashMap;
-use std::rc::Rc;
-
 use sim_core::history::{History, Outcome};
 
 use super::{Invocation, ObjectKey, ObjectOperation, Response};
-use crate::symbols::{FastHasher, Symbol};
+use crate::symbols::{LookupTable, Symbol};
 
 /// Finds the calls that read a value that was never written. Yields the index of each call and the value it read, or
 /// `nil` if that value is a string.
-#[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
 pub(crate) fn find(
     history: &History<Invocation, Response>,
 ) -> impl Iterator<Item = (usize, Symbol)> {
     // Collect the values and strings that were written to each object.
-    let mut values: HashMap<(u32, Symbol), (), FastHasher> = HashMap::default();
-    let mut texts: HashMap<(u32, Rc<str>), (), FastHasher> = HashMap::default();
+    let mut values: LookupTable<(u32, Symbol), ()> = LookupTable::default();
+    let mut texts: LookupTable<(u32, &str), ()> = LookupTable::default();
     let mut lengths: Vec<usize> = Vec::new();
     for operation in history.operations() {
         let object = operation.request.index;
@@ -29,11 +24,12 @@ pub(crate) fn find(
             | ObjectOperation::Cas(_, value)
             | ObjectOperation::Add(value)
             | ObjectOperation::Enqueue(value) => drop(values.insert((object, *value), ())),
-            ObjectOperation::Put(text) | ObjectOperation::Append(text) => {
+            ObjectOperation::Put(written) | ObjectOperation::Append(written) => {
+                let text = &*written.text;
                 if !lengths.contains(&text.len()) {
                     lengths.push(text.len());
                 }
-                texts.insert((object, Rc::clone(text)), ());
+                texts.insert((object, text), ());
             }
             _ => {}
         }
@@ -59,7 +55,7 @@ pub(crate) fn find(
             (ObjectOperation::Read, Response::Text(text), _) if !text.is_empty() => {
                 let is_end = |length: &usize| {
                     let end = text.len().checked_sub(*length).and_then(|from| text.get(from..));
-                    end.is_some_and(|end| texts.contains_key(&(request.index, end.into())))
+                    end.is_some_and(|end| texts.contains_key(&(request.index, end)))
                 };
                 (!lengths.iter().any(is_end)).then_some(Symbol::NIL)
             }

@@ -1,64 +1,62 @@
 //! Translates calls into operations on the built-in data types.
 
 use std::collections::BTreeMap;
-#[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
-use std::collections::HashMap;
 use std::rc::Rc;
 
 use sim_core::history::History;
 
-use super::{Invocation, ObjectKey, ObjectOperation, Response};
-use crate::calls::{CallError, SingleObjectCall, TranslatedCalls};
+use super::{Invocation, ObjectKey, ObjectOperation, Response, WrittenText};
+use crate::calls::{self, CallError, SingleObjectCall};
 use crate::initial::InitialValues;
 use crate::model::{FUNCTIONS, Model};
-use crate::symbols::{FastHasher, Symbol, SymbolTable};
+use crate::symbols::{LookupTable, Symbol, SymbolTable};
 use crate::{Call, CallResult, HistoryError, Outcome, RecordedHistory};
 
 /// Translates `calls` into a history. Each operation's request number is its index in `calls`.
-#[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
 pub(crate) fn history(
     recorded: &RecordedHistory,
     calls: &[Call],
     model: Model,
     initial: &InitialValues,
 ) -> Result<History<Invocation, Response>, HistoryError> {
-    let reader = CallTranslator { recorded, symbols: &recorded.symbols, model, initial };
-    let mut translated =
-        TranslatedCalls::read(recorded, calls, |call, into| reader.operations(call, into))?;
-    if model == Model::KeyValue {
-        attach_reads(&mut translated.operations);
-    }
-    let mut indexes: HashMap<ObjectKey, u32, FastHasher> = HashMap::default();
-    for (invocation, _) in &mut translated.operations {
-        invocation.index = match indexes.get(&invocation.key) {
-            Some(index) => *index,
-            None => {
-                let index = u32::try_from(indexes.len()).expect("fewer than 2^32 objects");
-                indexes.insert(invocation.key.clone(), index);
-                index
-            }
-        };
-    }
-    Ok(translated.in_order(calls))
+    let read = ReadTexts::of(recorded, if model == Model::KeyValue { calls } else { &[] });
+    let translator = CallTranslator { recorded, symbols: &recorded.symbols, model, initial, read };
+    let mut indexes: LookupTable<ObjectKey, u32> = LookupTable::default();
+    calls::history(recorded, calls, |call, into| {
+        translator.operations(call, &mut |key, function, response| {
+            let next = u32::try_from(indexes.len()).expect("fewer than 2^32 objects");
+            let index = *indexes.entry(key).or_insert(next);
+            into.push((Invocation { index, key, function }, response));
+        })
+    })
 }
 
-/// Collects the strings that reads returned for each key, and attaches them to every string operation on that key.
-fn attach_reads(translated: &mut [(Invocation, Option<Response>)]) {
-    let mut read: BTreeMap<ObjectKey, Vec<Rc<str>>> = BTreeMap::new();
-    for (invocation, response) in translated.iter() {
-        if let Some(Response::Text(text)) = response {
-            read.entry(invocation.key.clone()).or_default().push(Rc::clone(text));
+/// The strings that the reads of a key-value store returned.
+struct ReadTexts {
+    by_result: LookupTable<Symbol, Rc<str>>,
+    /// The strings of each key, in sorted order.
+    by_key: BTreeMap<Symbol, Rc<[Rc<str>]>>,
+}
+
+impl ReadTexts {
+    fn of(recorded: &RecordedHistory, calls: &[Call]) -> Self {
+        let mut by_result: LookupTable<Symbol, Rc<str>> = LookupTable::default();
+        let mut by_key: BTreeMap<Symbol, Vec<Rc<str>>> = BTreeMap::new();
+        let successful = calls.iter().filter(|call| call.is_ok());
+        for single in successful.filter_map(|call| recorded.decode_single(call).ok()) {
+            if let ("get" | "read", CallResult::Value(result)) = (single.function, single.result) {
+                let value = if result == Symbol::NIL { Symbol::EMPTY } else { result };
+                let text =
+                    by_result.entry(result).or_insert_with(|| recorded.symbols.text(value).into());
+                by_key.entry(single.object).or_default().push(Rc::clone(text));
+            }
         }
-    }
-    let in_order = |(key, mut texts): (ObjectKey, Vec<Rc<str>>)| {
-        texts.sort_unstable();
-        texts.dedup();
-        (key, texts.into())
-    };
-    let read: BTreeMap<ObjectKey, Rc<[Rc<str>]>> = read.into_iter().map(in_order).collect();
-    let none = Rc::default();
-    for (invocation, _) in translated.iter_mut() {
-        invocation.read = Some(Rc::clone(read.get(&invocation.key).unwrap_or(&none)));
+        let in_order = |(key, mut texts): (Symbol, Vec<Rc<str>>)| {
+            texts.sort_unstable();
+            texts.dedup();
+            (key, texts.into())
+        };
+        Self { by_result, by_key: by_key.into_iter().map(in_order).collect() }
     }
 }
 
@@ -68,6 +66,7 @@ struct CallTranslator<'a> {
     symbols: &'a SymbolTable,
     model: Model,
     initial: &'a InitialValues,
+    read: ReadTexts,
 }
 
 impl CallTranslator<'_> {
@@ -76,7 +75,7 @@ impl CallTranslator<'_> {
     fn operations(
         &self,
         call: &Call,
-        into: &mut Vec<(Invocation, Option<Response>)>,
+        add: &mut impl FnMut(ObjectKey, ObjectOperation, Option<Response>),
     ) -> Result<(), CallError> {
         let single = self.recorded.decode_single(call)?;
         if call.outcome == Outcome::Failed {
@@ -92,7 +91,7 @@ impl CallTranslator<'_> {
             _ => Response::Done,
         });
         let mut one = |key: ObjectKey, function: ObjectOperation, response: Option<Response>| {
-            into.push((Invocation::new(key, function), response));
+            add(key, function, response);
             Ok(())
         };
         // In Jepsen, `nil` is an unknown result that matches any state. Other formats record an empty result
@@ -129,20 +128,19 @@ impl CallTranslator<'_> {
             },
             (Model::KeyValue, "get" | "read") => match value {
                 Some(value) => {
-                    let value = if value == Symbol::NIL { Symbol::EMPTY } else { value };
-                    let text = Response::Text(self.symbols.text(value).into());
+                    let text = Response::Text(Rc::clone(&self.read.by_result[&value]));
                     one(ObjectKey::Text { name }, ObjectOperation::Read, Some(text))
                 }
                 None => Ok(()),
             },
             (Model::KeyValue, "put" | "write") => one(
                 ObjectKey::Text { name },
-                ObjectOperation::Put(self.symbols.text(argument).into()),
+                ObjectOperation::Put(self.written(name, argument)),
                 done,
             ),
             (Model::KeyValue, "append") => one(
                 ObjectKey::Text { name },
-                ObjectOperation::Append(self.symbols.text(argument).into()),
+                ObjectOperation::Append(self.written(name, argument)),
                 done,
             ),
             (Model::Set, "read") => match value.map(|value| (value, self.symbols.items(value))) {
@@ -185,11 +183,10 @@ impl CallTranslator<'_> {
             (Model::UnorderedQueue, "drain") => {
                 match value.map(|value| self.symbols.items(value)) {
                     Some(Some(elements)) => {
-                        let take = |&element: &Symbol| {
+                        for &element in elements {
                             let key = ObjectKey::Element { name, element };
-                            (Invocation::new(key, ObjectOperation::Dequeue), done.clone())
-                        };
-                        into.extend(elements.iter().map(take));
+                            add(key, ObjectOperation::Dequeue, done.clone());
+                        }
                         Ok(())
                     }
                     Some(None) => unclear("list of elements"),
@@ -213,6 +210,11 @@ impl CallTranslator<'_> {
                 Err((what, FUNCTIONS.to_owned()))
             }
         }
+    }
+
+    fn written(&self, name: Symbol, argument: Symbol) -> Rc<WrittenText> {
+        let read = self.read.by_key.get(&name).cloned().unwrap_or_default();
+        Rc::new(WrittenText { text: self.symbols.text(argument).into(), read })
     }
 
     fn register(&self, name: Symbol) -> ObjectKey {
