@@ -29,6 +29,16 @@ const STALE: &str = "\
 ";
 
 #[test]
+fn reading_counts_towards_the_budget() {
+    let text = check(STALE, &["--budget", "0s"]).assert_code(3);
+    assert!(text.out.starts_with("UNKNOWN: history was not read to its end\n"), "{text:?}");
+    let json = check(STALE, &["--budget", "0s", "--json"]).assert_code(3);
+    let json: Value = serde_json::from_str(&json.out).expect("one line of JSON");
+    assert_eq!(json["verdict"], "unknown");
+    assert_eq!(json["why"], "the check reached its time limit of 0s; raise it with --budget");
+}
+
+#[test]
 fn a_history_is_the_same_in_every_notation() {
     let list = format!("; a comment\n[{STALE}]");
     let json = STALE

@@ -140,6 +140,13 @@ pub fn text(checked: &CheckedHistory) -> String {
     lines.iter().map(|line| format!("{line}\n")).collect()
 }
 
+/// Formats the verdict on a file that was not read to its end, for the reason `why`.
+pub fn unread(file: &str, why: &str) -> String {
+    let mut lines = headline(DOUBT, "UNKNOWN", &format!("{file} was not read to its end"));
+    lines.extend(wrapped(&format!("  {}", readable(&capitalised(why))), WIDTH));
+    lines.join("\n")
+}
+
 /// Formats what is known about other consistency models. This follows the [`text`] of a violation.
 pub fn other_models(checked: &CheckedHistory) -> String {
     let lists = checked.promises.lists().map(|(of, names)| format!("{of}: {}", names.join(", ")));

@@ -4,6 +4,7 @@ mod etcd;
 mod evidence;
 mod history;
 mod jepsen_folder;
+mod limits;
 mod traced;
 mod weaker;
 
@@ -50,16 +51,18 @@ pub(crate) fn check(
             checked.map_err(|(file, error)| CheckError::new(&args.files[file], error))
         });
         if let Ok(checked) = &checked {
-            verdicts.begin(&checked.text())?;
+            verdicts.begin(|| checked.text())?;
         }
-        verdicts
-            .add(checked.map(|checked| (String::new(), checked.json(), checked.exit_code())))?;
+        verdicts.add(checked.map(|checked| {
+            let rest = if args.json { format!("{}\n", checked.json()) } else { String::new() };
+            (rest, checked.exit_code())
+        }))?;
     } else {
         for path in &args.files {
             let _ends = signals::exit_on_signal(format!("the check of {}", name(path)));
             let decided = history::check(catalogue, args, path);
             if let Ok(decided) = &decided {
-                verdicts.begin(&check_report::text(&decided.report))?;
+                verdicts.begin(|| check_report::text(&decided.report))?;
             }
             verdicts.add(decided.and_then(|decided| finish(decided, args, path)))?;
         }
@@ -67,8 +70,8 @@ pub(crate) fn check(
     Ok(verdicts.worst())
 }
 
-/// The text that follows a verdict, the whole report as JSON, and the exit code.
-type RenderedVerdict = (String, Json, u8);
+/// The lines that complete a report, which are all of it in JSON, and the exit code.
+type RenderedVerdict = (String, u8);
 
 /// Completes the report on one history, and writes it as HTML if requested.
 fn finish(
@@ -85,15 +88,22 @@ fn finish(
             },
         )?;
     }
-    let status = match &checked.verdict {
+    let rest = match args.json {
+        true => format!("{}\n", check_report::json(&checked)),
+        false => check_report::other_models(&checked),
+    };
+    Ok((rest, exit_code(&checked.verdict)))
+}
+
+fn exit_code(verdict: &Verdict) -> u8 {
+    let status = match verdict {
         Verdict::Holds => CheckStatus::Held,
         Verdict::Violated(_) => CheckStatus::Violated,
         Verdict::Exhausted | Verdict::Unknown(_) => CheckStatus::NotChecked(
             VerdictReasonKind::Undecided.with_text("the history is undecided"),
         ),
     };
-    let code = Checklist::of_results([("the history", status)]).conclusion().kind().exit_code();
-    Ok((check_report::other_models(&checked), check_report::json(&checked), code))
+    Checklist::of_results([("the history", status)]).conclusion().kind().exit_code()
 }
 
 /// Prints each verdict and collects the exit codes.
@@ -106,26 +116,33 @@ struct VerdictPrinter {
 
 impl VerdictPrinter {
     /// Prints a verdict at once, before the rest of its report is known. JSON has to wait, because it is a single line.
-    fn begin(&mut self, text: &str) -> io::Result<()> {
+    fn begin(&mut self, text: impl FnOnce() -> String) -> io::Result<()> {
         if self.as_json {
             return Ok(());
         }
         let gap = if self.codes.is_empty() { "" } else { "\n" };
-        writeln!(self.out, "{gap}{}", text.trim_end())?;
+        writeln!(self.out, "{gap}{}", text().trim_end())?;
         self.out.flush()
     }
 
     fn add(&mut self, result: Result<RenderedVerdict, CheckError>) -> anyhow::Result<()> {
         let code = match result {
-            Ok((text, json, code)) => {
-                if self.as_json {
-                    writeln!(self.out, "{json}")?;
-                } else {
-                    write!(self.out, "{text}")?;
-                }
+            Ok((rest, code)) => {
+                write!(self.out, "{rest}")?;
                 code
             }
-            Err(refused) => {
+            Err(CheckError::Unread { name, why }) => {
+                self.begin(|| check_report::unread(&name, &why))?;
+                if self.as_json {
+                    writeln!(
+                        self.out,
+                        "{}",
+                        json!({ "file": name, "verdict": "unknown", "why": why })
+                    )?;
+                }
+                exit_code(&Verdict::Exhausted)
+            }
+            Err(CheckError::Refused(refused)) => {
                 if self.as_json {
                     writeln!(self.out, "{}", refused.json())?;
                 }
@@ -164,17 +181,29 @@ fn open(path: &Path) -> Result<InputFile, CheckError> {
     }
 }
 
-/// An error that prevented a file from being checked.
-struct CheckError {
-    name: String,
-    error: HistoryError,
+/// The reason why a file has no report.
+enum CheckError {
+    Refused(RefusedFile),
+    /// The time limit was reached while the file was being read.
+    Unread {
+        name: String,
+        why: String,
+    },
 }
 
 impl CheckError {
     fn new(path: &Path, error: HistoryError) -> Self {
-        Self { name: name(path), error }
+        Self::Refused(RefusedFile { name: name(path), error })
     }
+}
 
+/// A file that cannot be read, or cannot be checked as requested.
+struct RefusedFile {
+    name: String,
+    error: HistoryError,
+}
+
+impl RefusedFile {
     fn json(&self) -> Json {
         let (line, what, help) = match &self.error {
             HistoryError::File(error) => (None, format!("cannot read the file: {error}"), ""),

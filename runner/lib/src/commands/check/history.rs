@@ -1,17 +1,14 @@
 //! Reads and checks one history within the time and memory limits.
 
-use std::cell::OnceCell;
 use std::path::Path;
 
-use sim_core::Duration;
 use sim_histories::{
     Assumption, CheckRequest, CheckSettings, HistoryError, Model, RecordedHistory, Verdict,
 };
 use sim_run::catalogue::Catalogue;
-use sim_run::process::memory::used;
-use sim_run::process::stopwatch::Stopwatch;
 use sim_view::check_report::{CheckedHistory, ModelsByVerdict};
 
+use super::limits::ResourceLimits;
 use super::{CheckError, evidence, jepsen_folder, open, weaker};
 use crate::args::CheckArgs;
 use crate::args::check::consistency::ConsistencyArg;
@@ -72,7 +69,11 @@ fn check_file(
 ) -> Result<DecidedHistory, CheckError> {
     let (file, source) = open(path)?;
     let error = |error: HistoryError| CheckError::new(path, error);
-    let mut history = sim_histories::read(source, args.format).map_err(error)?;
+    let mut limits = ResourceLimits::new(args);
+    let Some(read) = limits.read(source, |source| sim_histories::read(source, args.format)) else {
+        return Err(CheckError::Unread { name: file, why: limits.describe_exceeded() });
+    };
+    let mut history = read.map_err(error)?;
     let (mut settings, requested) = select_settings(catalogue, args, &history).map_err(error)?;
     settings.initial.clone_from(&args.initial);
     settings.infers_initial = args.infer_initial;
@@ -81,7 +82,6 @@ fn check_file(
     settings.lists_anomalies = args.anomalies;
     settings.lists_order = args.order;
     settings.nil_is_empty = args.nil_is_empty;
-    let limits = ResourceLimits::new(args);
     let should_continue = || limits.should_continue();
     let mut checked = history.check(&settings, &should_continue).map_err(error)?;
     checked.assumptions.extend(requested);
@@ -137,54 +137,4 @@ fn select_settings(
         (None, ..) => CheckRequest::about(history)?.model,
     };
     Ok((ConsistencyArg::settings(args.consistency, history, model)?, None))
-}
-
-/// The time and memory limits for checking a history.
-struct ResourceLimits {
-    watch: Stopwatch,
-    budget: Duration,
-    /// The value of `--memory`, in bytes.
-    allowed: usize,
-    /// The memory limit in bytes. This can be higher than `--memory`, so that the search still has some room when the
-    /// parsed history takes up most of the allowed memory. It is set when first needed, because measuring the memory
-    /// takes longer than checking a small history.
-    memory: OnceCell<usize>,
-}
-
-impl ResourceLimits {
-    fn new(args: &CheckArgs) -> Self {
-        let megabytes = usize::try_from(args.memory).unwrap_or(usize::MAX);
-        let allowed = megabytes.saturating_mul(1 << 20);
-        Self { watch: Stopwatch::start(), budget: args.budget, allowed, memory: OnceCell::new() }
-    }
-
-    fn memory(&self) -> usize {
-        *self.memory.get_or_init(|| self.allowed.max(used().saturating_add(self.allowed / 10)))
-    }
-
-    /// Returns tighter limits for the weaker models. Together, they are allowed five times as long as the verdict took,
-    /// or one second if that is longer.
-    fn for_follow_up(self) -> Self {
-        let spent = self.watch.elapsed();
-        let allowed = Duration::from_nanos(spent.as_nanos().saturating_mul(5));
-        let until = spent.saturating_add(allowed.max(Duration::from_secs(1)));
-        Self { budget: until.min(self.budget), ..self }
-    }
-
-    /// Describes which limit was reached.
-    fn describe_exceeded(&self) -> String {
-        if self.watch.elapsed() < self.budget {
-            let megabytes = self.memory() >> 20;
-            format!(
-                "the search reached its memory limit of {megabytes} MB; raise it, for example with --memory {}",
-                4 * megabytes
-            )
-        } else {
-            format!("the search reached its time limit of {}; raise it with --budget", self.budget)
-        }
-    }
-
-    fn should_continue(&self) -> bool {
-        self.watch.elapsed() < self.budget && used() < self.memory()
-    }
 }

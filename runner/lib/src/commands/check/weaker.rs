@@ -30,7 +30,7 @@ pub(super) fn search(
     let is_too_long = !settings.lists_anomalies && history.operations() as u64 > MAX_OPERATIONS;
     // Returns `None` if the guarantee does not apply to the history.
     let mut check = |guarantee: ConsistencyGuarantee| {
-        if is_too_long {
+        if is_too_long || !should_continue() {
             return guarantee.applies_to(settings.model).then_some(Verdict::Exhausted);
         }
         other.guarantee = guarantee;
