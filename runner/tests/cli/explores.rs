@@ -138,6 +138,15 @@ fn a_search_honours_ordered_links_and_names_the_keys_that_it_ignores() {
 }
 
 #[test]
+fn a_search_that_ends_before_anything_happens_asks_for_more_depth() {
+    let shallow = ["--set", "expect.sometimes=~", "--set", "explore.depth=2"];
+    let out = sandbox().sim(&[&EXPLORE[..], &shallow].concat()).assert_code(3).out;
+    let out = out.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(out.contains("no timer fired within 2 steps; raise explore.depth"), "{out}");
+    assert!(!out.contains("nothing could happen"), "{out}");
+}
+
+#[test]
 fn a_search_in_which_nothing_can_happen_is_inconclusive() {
     let idle = ["--set", "expect.sometimes=~", "--set", "explore.timers={Heartbeat: 2}"];
     let out = sandbox().sim(&[&EXPLORE[..], &idle].concat()).assert_code(3).out.replace('\n', " ");
