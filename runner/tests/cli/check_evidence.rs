@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use super::checks_in_depth::{check, check_text};
+use super::sandbox::Sandbox;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Sabotage {
@@ -133,6 +134,25 @@ fn a_store_that_was_dead_during_a_fault_shows_its_outage() {
     let report = check_text(&history(Sabotage::Intact, false), &[]);
     // At most 16 requests in a row time out, and each has two events.
     assert_eq!(report["facts"]["longest_outage"]["events"], 31, "{report}");
+}
+
+#[test]
+fn without_times_a_success_is_never_called_an_outage() {
+    let report = |outcomes: &[&str]| {
+        let write = |(process, outcome)| {
+            ["invoke", outcome]
+                .map(|kind| format!("{{:process {process} :type :{kind} :f :write :value 1}}\n"))
+                .concat()
+        };
+        let sandbox = Sandbox::new();
+        sandbox
+            .write("h.edn", &outcomes.iter().copied().enumerate().map(write).collect::<String>());
+        sandbox.sim(&["check", "h.edn"]).out
+    };
+    let out = report(&["ok", "info", "ok"]);
+    assert!(out.contains("longest wait 1 event\n"), "{out}");
+    let out = report(&["ok", "info", "info", "ok"]);
+    assert!(out.contains("longest outage 3 events at event 3\n"), "{out}");
 }
 
 #[test]

@@ -39,7 +39,12 @@ impl HistoryFacts {
             latencies.extend(is_success.then(|| ended.max(sent).since(sent)));
         }
         let (outage, has_times) = (meter.finish(&latencies).longest(), history.has_timestamps());
-        let is_outage_notable = outage.is_notable(&latencies);
+        let is_outage_notable = if has_times {
+            outage.is_notable(&latencies)
+        } else {
+            // A count of events cannot show that a success was slow, so only a period with a failure is an outage.
+            latencies.iter().all(|latency| *latency < outage.length())
+        };
         Self { requests, declined, outage, is_outage_notable, has_times }
     }
 
@@ -51,13 +56,17 @@ impl HistoryFacts {
             text.extend((count > 0).then(|| format!(", {} more {word}", grouped(count))));
         }
         let (start, length) = (self.outage.start().since(Time::ZERO), self.outage.length());
-        if self.has_times && self.is_outage_notable {
-            text += &format!("; longest outage {} at {}", rough(length), rough(start));
-        } else if self.has_times {
-            text += &format!("; longest wait {}", rough(length));
-        } else if self.requests.succeeded < self.requests.total() + self.requests.pending {
-            let (start, length) = (grouped(start.as_nanos()), many(length.as_nanos(), "event"));
-            text += &format!("; longest outage {length} at event {start}");
+        let (start, length) = if self.has_times {
+            (rough(start), rough(length))
+        } else {
+            (format!("event {}", grouped(start.as_nanos())), many(length.as_nanos(), "event"))
+        };
+        if self.is_outage_notable {
+            text += &format!("; longest outage {length} at {start}");
+        } else if self.has_times
+            || self.requests.succeeded < self.requests.total() + self.requests.pending
+        {
+            text += &format!("; longest wait {length}");
         }
         Some(text)
     }
