@@ -144,9 +144,9 @@ class Cluster {
 
     const groups = this.network.isCrowded ? groupsOf(instant) : [];
     const groupHues = new Map(groups.flatMap(({ places }, rank) => places.map((place) => [place, GROUP_HUES[rank]])));
-    const roleHue = (/** @type {number} */ place) => (instant.attackerLabel(place) ? ATTACKER_HUE : painter.hueOfRole.get(instant.nodes[place].role));
+    const roleHue = (/** @type {number} */ place) => (instant.attacker(place) ? ATTACKER_HUE : painter.hueOfRole.get(instant.nodes[place].role));
     const flying = instant.inFlight();
-    this.network.draw(instant, flying, groups.length ? (place) => (instant.attackerLabel(place) ? ATTACKER_HUE : groupHues.get(place)) : roleHue, this.chosen);
+    this.network.draw(instant, flying, groups.length ? (place) => (instant.attacker(place) ? ATTACKER_HUE : groupHues.get(place)) : roleHue, this.chosen);
     this.listMessages(flying.toSorted((a, b) => a.progress - b.progress).map(({ id }) => id));
     const cards = groups.length ? [this.groupTable(groups)] : run.nodes.map((place) => this.card(instant, place, roleHue(place)));
     if (groups.length && this.chosen >= 0) cards.push(this.card(instant, this.chosen, groupHues.get(this.chosen)));

@@ -40,15 +40,22 @@ function valuesUnder({ parts }, prefix) {
   return new Map([...parts].filter(([path]) => path.startsWith(prefix)).map(([path, value]) => [path.slice(prefix.length), value]));
 }
 
+/** @typedef {{ event: number, isByzantine: boolean }} Attacker */
+
+/** @param {Attacker} attacker */
+function attackerName({ isByzantine }) {
+  return isByzantine ? "Byzantine" : "attacker";
+}
+
 /** The first event at which each node is an attacker or Byzantine, and which of the two it is. @param {Run} run */
 function findAttackers(run) {
-  /** @type {Map<number, { event: number, label: string }>} */
+  /** @type {Map<number, Attacker>} */
   const attackers = new Map();
   for (const { kind, groups, from } of run.bands) {
-    for (const place of kind === "byzantine" ? groups.flat() : []) entryOf(attackers, place, () => ({ event: from, label: "Byzantine" }));
+    for (const place of kind === "byzantine" ? groups.flat() : []) entryOf(attackers, place, () => ({ event: from, isByzantine: true }));
   }
-  for (const place of run.twins) attackers.set(place, { event: 0, label: "Byzantine" });
-  forEachChange(run, "@is attacker", (_name, _value, place, event) => entryOf(attackers, place, () => ({ event, label: "attacker" })));
+  for (const place of run.twins) attackers.set(place, { event: 0, isByzantine: true });
+  forEachChange(run, "@is attacker", (_name, _value, place, event) => entryOf(attackers, place, () => ({ event, isByzantine: false })));
   return attackers;
 }
 

@@ -88,13 +88,14 @@ class Instant {
     const suffers = (/** @type {string} */ kind) => this.bands().some((band) => band.kind === kind && band.groups.flat().includes(place));
     if (!hasStarted) return ["not started"];
     if (role === "down") return [role];
-    return [roleName(role), ...(suffers("pause") ? ["paused"] : []), this.attackerLabel(place)].filter(Boolean);
+    const attacker = this.attacker(place);
+    return [roleName(role), ...(suffers("pause") ? ["paused"] : []), ...(attacker ? [attackerName(attacker)] : [])].filter(Boolean);
   }
 
-  /** "Byzantine" or "attacker" if the node has become one, or else the empty string. @param {number} place */
-  attackerLabel(place) {
+  /** What kind of attacker a node is, if it has become one. @param {number} place */
+  attacker(place) {
     const attacker = this.run.attackers.get(place);
-    return attacker && attacker.event <= this.event ? attacker.label : "";
+    return attacker && attacker.event <= this.event ? attacker : null;
   }
 
   /** The links between nodes on which nothing gets through, as `[from, to]`. */

@@ -34,6 +34,6 @@ function keyTable(instant, places, mostRows) {
 /** A table header with a node's name and status. @param {Instant} instant @param {number} place @param {string} scope */
 function nodeHeader(instant, place, scope) {
   const status = instant.status(place).filter((word) => word !== "up");
-  const className = status[0] === "down" ? "trouble" : instant.attackerLabel(place) ? "attacker" : "";
+  const className = status[0] === "down" ? "trouble" : instant.attacker(place) ? "attacker" : "";
   return make("th", { scope, className }, instant.run.places[place].name, make("small", {}, status.join(", ")));
 }

@@ -96,7 +96,7 @@ function logTable(instant, places, width) {
   const logs = rows.flatMap(({ log }) => log ?? []);
   if (!logs.length) return [];
   // Printed entries may rightly differ, for example in their proofs, and no checker compares the log of a Byzantine node.
-  const isCompared = (/** @type {number} */ place) => instant.nodes[place].parts.has(LOG_PATH + "last") && instant.attackerLabel(place) !== "Byzantine";
+  const isCompared = (/** @type {number} */ place) => instant.nodes[place].parts.has(LOG_PATH + "last") && !instant.attacker(place)?.isByzantine;
   const conflicts = conflictsOf(rows.flatMap(({ place, log }) => (log && isCompared(place) ? log : []))), isConflict = new Set(conflicts);
   const indexes = indexesToShow(logs, conflicts, Math.max(3, Math.floor((width - 130) / ENTRY_WIDTH)));
   /** Each column is a log index, or `null` for an omitted range. */

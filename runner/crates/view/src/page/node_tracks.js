@@ -63,7 +63,7 @@ class NodeTracks {
     const roles = [...page.painter.hueOfRole.keys(), ...interruptions.map(([, role]) => role)];
     heading.append(...roles.map((role) => make("span", {}, make("i", this.roleStyle(role, "")), " " + role)));
     heading.append(...this.values.slice(0, PHASE_HUES.length).map((value) => make("span", {}, make("i", this.phaseStyle(value, "")), " " + value)));
-    if (this.run.attackers.size) heading.append(make("span", {}, make("i", attackerStyle("")), " " + shortList([...this.run.attackers.values()].map(({ label }) => label))));
+    if (this.run.attackers.size) heading.append(make("span", {}, make("i", attackerStyle("")), " " + shortList([...this.run.attackers.values()].map(attackerName))));
     return heading;
   }
 
@@ -98,8 +98,8 @@ class NodeTracks {
     const attacker = run.attackers.get(node), turned = attacker ? run.time[attacker.event] : Infinity;
     const split = periods.flatMap((period) => (period.start < turned && turned < period.end ? [{ ...period, end: turned }, { ...period, start: turned }] : [period]));
     const segments = split.filter(({ start, end }) => overview.share(end) > overview.share(start)).map((period) => {
-      const attacks = period.start >= turned && period.role !== "down" && period.role !== "paused";
-      const label = attacks ? `${period.role} (${attacker?.label})` : period.role, position = overview.covering(period);
+      const attacks = attacker && period.start >= turned && period.role !== "down" && period.role !== "paused";
+      const label = attacks ? `${period.role} (${attackerName(attacker)})` : period.role, position = overview.covering(period);
       const title = `${name}: ${label} from ${rough(period.start)} to ${rough(period.end)}`;
       const fits = (/** @type {string} */ text) => !isThin && width * (overview.share(period.end) - overview.share(period.start)) > 6.6 * text.length + 10;
       return make("div", { ...(attacks ? attackerStyle(position) : this.roleStyle(period.role, position)), title }, [label, period.role].find(fits));
