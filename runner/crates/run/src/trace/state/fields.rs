@@ -1,10 +1,13 @@
 //! Splits the successive states of a process into fields, and repeats that work only where their text has changed.
 
+mod edit;
+
 use std::ops::Range;
 use std::rc::Rc;
 
 use sim_core::internal::debug_tree::DebugTree;
 
+use self::edit::Edit;
 use super::{child_path, unsplit};
 
 /// The path and the value of a field that is not split any further.
@@ -31,6 +34,7 @@ struct Field {
     path: Rc<str>,
     /// The position of the field's source within that of its parent.
     source: Range<usize>,
+    is_map: bool,
     content: Content,
 }
 
@@ -45,9 +49,15 @@ impl SplitState {
         if printed == self.printed {
             return None;
         }
-        let (tree, mut replaced) = (DebugTree::parse(&printed), Replaced::default());
-        let (path, old) = (Rc::from(""), self.root.take());
-        self.root = Some(replaced.field(path, (&tree, &printed), old, &self.printed));
+        let (mut replaced, old) = (Replaced::default(), self.root.take());
+        let edit = old.as_ref().and_then(|old| Edit::of_state(old, &self.printed, &printed));
+        self.root = Some(match (edit, old) {
+            (Some(edit), Some(old)) => replaced.apply((edit, &printed), old, &self.printed),
+            (_, old) => {
+                let tree = DebugTree::parse(&printed);
+                replaced.field(Rc::from(""), (&tree, &printed), old, &self.printed)
+            }
+        });
         self.printed = printed;
         Some(replaced)
     }
@@ -72,6 +82,26 @@ impl Field {
 }
 
 impl Replaced {
+    /// Applies an edit whose source is a part of `parent` to `old`, which was a part of `old_parent`.
+    fn apply(&mut self, (edit, parent): (Edit<'_>, &str), old: Field, old_parent: &str) -> Field {
+        match edit {
+            Edit::Unchanged(source) => Field { source: position(source, parent), ..old },
+            Edit::Parsed(value) => {
+                self.field(Rc::clone(&old.path), (&value, parent), Some(old), old_parent)
+            }
+            Edit::Inside(source, edits) => {
+                let Content::Fields(fields) = old.content else {
+                    unreachable!("only a field that was split has edits inside it")
+                };
+                let old_source = &old_parent[old.source];
+                let fields = fields.into_iter().zip(edits);
+                let fields = fields.map(|(old, edit)| self.apply((edit, source), old, old_source));
+                let content = Content::Fields(fields.collect());
+                Field { source: position(source, parent), content, ..old }
+            }
+        }
+    }
+
     /// Splits `value`, which was parsed from a part of `parent`. `old` had the same path, and was a part of `old_parent`.
     fn field(
         &mut self,
@@ -80,8 +110,7 @@ impl Replaced {
         old: Option<Field>,
         old_parent: &str,
     ) -> Field {
-        let start = value.source.as_ptr().addr() - parent.as_ptr().addr();
-        let source = start..start + value.source.len();
+        let source = position(value.source, parent);
         let old_source = old.as_ref().map_or("", |old| &old_parent[old.source.clone()]);
         let (name, old_fields) = match old {
             Some(old) if old_source == value.source => return Field { source, ..old },
@@ -114,8 +143,14 @@ impl Replaced {
         for gone in old_fields.iter().flatten() {
             gone.visit(&mut |path, _| self.old.push(Rc::clone(path)));
         }
-        Field { name, path, source, content }
+        Field { name, path, source, is_map: value.head == "{", content }
     }
+}
+
+/// The position of a slice of `parent`.
+fn position(part: &str, parent: &str) -> Range<usize> {
+    let start = part.as_ptr().addr() - parent.as_ptr().addr();
+    start..start + part.len()
 }
 
 /// Takes the old field that has the path of `new[index]`. When a map gains or loses an entry, those before it keep their
@@ -149,6 +184,30 @@ mod tests {
         assert_eq!(update(state(1..=500, 0..500)), None);
         assert_eq!(update(state(0..=500, 0..501)), Some((0, 2)));
         assert_eq!(update(state((0..=500).filter(|key| *key != 250), 0..501)), Some((1, 0)));
+    }
+
+    #[test]
+    fn any_edit_of_a_line_gives_the_parts_of_the_edited_text() {
+        let long = "a text that is long enough for the values around it to be split";
+        let map = BTreeMap::from([((1, 'x'), (long, Some(2))), ((3, 'y'), (long, None))]);
+        let before = format!("{:#?}", (0, [(long, 5), ("short", 6)], map, [1_234_567; 9]));
+        let lines: Vec<&str> = before.lines().collect();
+        for (index, line) in lines.iter().enumerate() {
+            let (indentation, text) = line.split_at(line.len() - line.trim_start().len());
+            let texts = ["", "7,", "a: 7,", "a: [", "),", " 7,", "7, ", &format!("{text}7")];
+            let texts = texts.map(|text| format!("{indentation}{text}"));
+            let added = texts.iter().map(|text| vec![*line, text]);
+            for edited in texts.iter().map(|text| vec![&**text]).chain(added).chain([vec![]]) {
+                let after = [&lines[..index], &edited, &lines[index + 1..]].concat().join("\n");
+                let mut split = SplitState::default();
+                for printed in [&before, &after, &before] {
+                    split.update(printed.clone());
+                    let parts = split.parts().into_iter();
+                    let parts = parts.map(|(path, value)| (path.to_string(), value.to_string()));
+                    assert_eq!(Vec::from_iter(parts), super::super::parts(printed), "{after}");
+                }
+            }
+        }
     }
 
     #[test]
