@@ -11,6 +11,7 @@ mod chain;
 mod forged;
 mod headline;
 mod highlighted_keys;
+mod highlighted_values;
 mod highlights;
 mod in_flight;
 mod indexed_list;

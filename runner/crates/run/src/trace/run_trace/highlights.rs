@@ -32,6 +32,7 @@ use sim_core::subject::{BlockSummary, Payload, StateSummaryWriter};
 
 use super::StateFieldChange;
 use super::highlighted_keys::HighlightedKeys;
+use super::highlighted_values::HighlightedValues;
 use crate::trace::named_environment::EnvironmentWithNames;
 use crate::trace::state::on_one_line;
 
@@ -41,7 +42,7 @@ pub(super) type DisplayedStateFn = fn(&dyn Any, &mut dyn StateSummaryWriter);
 /// The displayed fields and log entries of one process, as of its most recent step.
 #[derive(Default)]
 pub(super) struct DisplayedState {
-    values: BTreeMap<Rc<str>, Rc<str>>,
+    values: HighlightedValues,
     /// The term and the hash of each log entry.
     entries: BTreeMap<u64, (u64, u64)>,
     committed: Option<u64>,
@@ -81,9 +82,6 @@ impl DisplayedState {
 struct StateChangeCollector<'a> {
     known: &'a mut DisplayedState,
     environment: &'a EnvironmentWithNames,
-    /// The values from the previous step that the protocol has not yet reported in this update. A value that is still
-    /// here when the update ends no longer exists in the node's state.
-    unreported: BTreeMap<Rc<str>, Rc<str>>,
     changed: Vec<StateFieldChange>,
     blocks: &'a mut RecordedBlocks,
     /// The number of tokens that have been reported, and whether one of them has changed.
@@ -101,11 +99,9 @@ impl<'a> StateChangeCollector<'a> {
         environment: &'a EnvironmentWithNames,
         blocks: &'a mut RecordedBlocks,
     ) -> Self {
-        let unreported = std::mem::take(&mut known.values);
         Self {
             known,
             environment,
-            unreported,
             changed: Vec::new(),
             blocks,
             token_count: 0,
@@ -119,28 +115,21 @@ impl<'a> StateChangeCollector<'a> {
         const RING: &str = "@ring tokens";
         self.known.keys.finish(&mut self.changed);
         if !self.has_new_token && self.token_count == self.known.tokens.len() {
-            self.known.values.extend(self.unreported.remove_entry(RING));
+            self.known.values.keep(RING);
         } else {
             self.known.tokens.truncate(self.token_count);
             let lines: Vec<&str> = self.known.tokens.iter().map(|token| &*token.line).collect();
             if !lines.is_empty() {
-                self.set(RING, &lines.join("\n"));
+                self.set([RING, ""], &lines.join("\n"));
             }
         }
-        self.changed
-            .extend(self.unreported.into_keys().map(|path| StateFieldChange { path, is: None }));
+        self.known.values.finish(&mut self.changed);
         self.changed
     }
 
-    fn set(&mut self, path: &str, value: &str) {
-        let same = self.unreported.remove_entry(path).filter(|(_, was)| **was == *value);
-        let (path, value) = same.unwrap_or_else(|| {
-            let (path, value) = (Rc::from(path), Rc::from(value));
-            self.changed
-                .push(StateFieldChange { path: Rc::clone(&path), is: Some(Rc::clone(&value)) });
-            (path, value)
-        });
-        self.known.values.insert(path, value);
+    /// Sets the value of a path, which is given as a prefix and a name.
+    fn set(&mut self, path: [&str; 2], value: &str) {
+        self.changed.extend(self.known.values.report(path, value, |value| value.into()));
     }
 
     /// Counts one more item of a collection, and returns whether the collection has room for it.
@@ -154,7 +143,7 @@ impl<'a> StateChangeCollector<'a> {
     fn set_item(&mut self, prefix: &'static str, name: &dyn Display, value: &str) {
         if self.has_room(prefix) {
             let path = self.environment.names.format(format_args!("{prefix} {name}"));
-            self.set(&path, value);
+            self.set([&path, ""], value);
         }
     }
 
@@ -185,7 +174,7 @@ impl<'a> StateChangeCollector<'a> {
             id = parent;
         }
         self.changed[start..].reverse();
-        self.set(path, &tip.to_string());
+        self.set([path, ""], &tip.to_string());
     }
 
     fn set_entry(&mut self, index: u64, text: Option<String>) {
@@ -218,7 +207,8 @@ impl Display for BlockLines<'_> {
 impl StateSummaryWriter for StateChangeCollector<'_> {
     fn field(&mut self, name: &str, value: &dyn Debug) {
         let printed = self.environment.names.format(format_args!("{value:#?}"));
-        self.set(&format!("@field {name}"), &on_one_line(&printed));
+        let shown = |printed: &str| on_one_line(printed).into();
+        self.changed.extend(self.known.values.report(["@field ", name], &printed, shown));
     }
 
     fn log<'a>(
@@ -230,7 +220,7 @@ impl StateSummaryWriter for StateChangeCollector<'_> {
         let (first, last) = (*indexes.start(), *indexes.end());
         let commit = committed.map(|index| ("committed", index));
         for (name, index) in [("first", first), ("last", last)].into_iter().chain(commit) {
-            self.set(&format!("@log {name}"), &index.to_string());
+            self.set(["@log ", name], &index.to_string());
         }
         while let Some(truncated) =
             self.known.entries.last_entry().filter(|entry| *entry.key() > last)
@@ -260,11 +250,11 @@ impl StateSummaryWriter for StateChangeCollector<'_> {
     }
 
     fn number(&mut self, name: &str, value: u64) {
-        self.set(&format!("@number {name}"), &value.to_string());
+        self.set(["@number ", name], &value.to_string());
     }
 
     fn phase(&mut self, name: &str, value: &str) {
-        self.set(&format!("@phase {name}"), value);
+        self.set(["@phase ", name], value);
     }
 
     fn key(&mut self, key: &dyn Display, value: &dyn Debug) {
@@ -309,7 +299,7 @@ impl StateSummaryWriter for StateChangeCollector<'_> {
     }
 
     fn attacker(&mut self) {
-        self.set("@is attacker", "");
+        self.set(["@is ", "attacker"], "");
     }
 }
 
