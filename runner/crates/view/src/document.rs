@@ -38,7 +38,10 @@ impl HtmlDocument<'_> {
         STYLES.iter().chain(self.styles).try_for_each(|style| writeln!(out, "{style}"))?;
         write!(out, "</style>\n</head>\n<body>\n{}", self.body)?;
         write!(out, r#"<script type="application/json" id="data">"#)?;
-        serde_json::to_writer(ScriptEscaper(out), data)?;
+        // The serializer writes a few bytes at a time, which is slow through a trait object.
+        let mut json = io::BufWriter::new(ScriptEscaper(out));
+        serde_json::to_writer(&mut json, data)?;
+        json.into_inner()?;
         let attribute = if self.is_module { r#" type="module""# } else { "" };
         writeln!(out, "</script>\n<script{attribute}>")?;
         SCRIPTS.iter().chain(self.scripts).try_for_each(|script| writeln!(out, "{script}"))?;

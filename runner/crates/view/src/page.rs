@@ -10,6 +10,7 @@ mod data;
 pub mod editor;
 pub mod origin;
 pub mod query;
+mod tables;
 
 use std::collections::BTreeSet;
 use std::io;
