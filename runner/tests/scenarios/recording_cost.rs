@@ -4,7 +4,7 @@ use std::fmt;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use sim_run::seed::options::RunOptions;
-use sim_run::trace::run_trace::TraceCaptureOptions;
+use sim_run::trace::run_trace::{TraceCaptureOptions, TraceDetail};
 use sim_runner::Catalogue;
 use sim_runner::prelude::*;
 use sim_scenario::ScenarioSource;
@@ -55,7 +55,7 @@ fn record(millis: u32) -> (u64, bool) {
     let catalogue = Catalogue::standard().with::<Growing>();
     let scenario = catalogue.prepare(&source).unwrap_or_else(|errors| panic!("{errors}"));
     let mut options = TraceCaptureOptions::default();
-    options.has_highlights = true;
+    options.detail = TraceDetail::Highlights;
     let trace = scenario.run(0, RunOptions::capturing(options.clone())).captured;
     let mut changes = trace.events.iter().flat_map(|event| &event.changed);
     let marker = changes.rfind(|change| &*change.path == "@state recorded");

@@ -30,7 +30,7 @@ use sim_run::recording::Recording;
 use sim_run::scenario::RunnableScenario;
 use sim_run::seed::capture::JsonLog;
 use sim_run::seed::options::RunOptions;
-use sim_run::trace::run_trace::RunTrace;
+use sim_run::trace::run_trace::{RunTrace, TraceDetail};
 
 /// An export format.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
@@ -73,14 +73,15 @@ impl ExportFormat {
         format!("{} export", self.name())
     }
 
-    /// Whether the format needs the full event trace rather than just the history.
-    pub const fn has_events(self) -> bool {
-        matches!(self, Self::Mermaid | Self::Perfetto | Self::Shiviz | Self::Events)
-    }
-
-    /// Whether the format shows effects other than messages and role changes.
-    pub const fn has_local_effects(self) -> bool {
-        matches!(self, Self::Perfetto | Self::Events)
+    /// How much the format shows of each event, or `None` if it needs no trace.
+    pub const fn detail(self) -> Option<TraceDetail> {
+        match self {
+            Self::Jepsen | Self::Elle | Self::History | Self::Trace => None,
+            Self::Shiviz => Some(TraceDetail::Causes),
+            Self::Mermaid => Some(TraceDetail::Messages),
+            Self::Perfetto => Some(TraceDetail::Effects),
+            Self::Events => Some(TraceDetail::States),
+        }
     }
 }
 
@@ -90,21 +91,31 @@ pub enum PreparedExport<'a> {
     /// An export that has already been rendered to a string.
     Text(String),
     /// A run, and the function that writes its events one by one.
-    Events(&'a RunTrace, fn(&RunTrace, &mut dyn io::Write) -> io::Result<()>),
+    Events(&'a RunTrace, fn(&RunTrace, &mut Buffered<'_>) -> io::Result<()>),
 }
+
+/// The output of an export. A serializer writes a few bytes at a time, which is slow through a trait object.
+pub type Buffered<'a> = io::BufWriter<&'a mut dyn io::Write>;
+
+const BUFFER_BYTES: usize = 64 << 10;
 
 impl PreparedExport<'_> {
     /// Writes the export to `out`.
     pub fn write(&self, out: &mut dyn io::Write) -> io::Result<()> {
         match self {
             Self::Text(text) => out.write_all(text.as_bytes()),
-            Self::Events(run, write) => write(run, out),
+            Self::Events(run, write) => {
+                let mut out = Buffered::with_capacity(BUFFER_BYTES, out);
+                write(run, &mut out)?;
+                out.into_inner()?;
+                Ok(())
+            }
         }
     }
 }
 
-/// Prepares the requested exports, along with notes for the user. `run` must be given if any format [needs
-/// events](ExportFormat::has_events). `models` are the user's custom models for `sim check`.
+/// Prepares the requested exports, along with notes for the user. `run` must have the
+/// [detail](ExportFormat::detail) of every format. `models` are the user's custom models for `sim check`.
 ///
 /// # Errors
 /// Fails if a format cannot express part of the run.

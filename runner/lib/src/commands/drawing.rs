@@ -5,7 +5,7 @@ use std::path::Path;
 use anyhow::Context as _;
 use sim_core::{Duration, Time};
 use sim_run::process::stopwatch::Stopwatch;
-use sim_run::trace::run_trace::RunTrace;
+use sim_run::trace::run_trace::{RunTrace, TraceDetail};
 use sim_search::budget::Deadline;
 use sim_search::explain::Explanation;
 use sim_search::verdict::single_run;
@@ -88,11 +88,13 @@ fn write(
 /// the timeline. Returns `None` if the trace already has highlights or contains no node states, or if the second run
 /// differs from the first.
 fn with_highlights(origin: &RunOrigin<'_>, run: &RunTrace) -> Option<RunTrace> {
-    if origin.excerpt.has_highlights || run.events.iter().all(|event| event.changed.is_empty()) {
+    if origin.excerpt.detail == TraceDetail::Highlights
+        || run.events.iter().all(|event| event.changed.is_empty())
+    {
         return None;
     }
     let mut excerpt = origin.excerpt.clone();
-    excerpt.has_highlights = true;
+    excerpt.detail = TraceDetail::Highlights;
     let again = single_run::excerpt(origin.scenario, run.outcome.seed, None, &excerpt)?;
     let identity = |run: &RunTrace| (run.outcome.fingerprint, run.events.len());
     (identity(&again) == identity(run)).then_some(again)

@@ -26,7 +26,8 @@ use crate::trace::json_log::JsonLogRecorder;
 use crate::trace::named_environment::EnvironmentWithNames;
 use crate::trace::run_trace::source_locations::SourceLocationRecorder;
 use crate::trace::run_trace::{
-    EffectSourceLocations, RunTrace, StateAllowance, TraceCaptureOptions, TraceRecorder,
+    EffectSourceLocations, RunTrace, StateAllowance, TraceCaptureOptions, TraceDetail,
+    TraceRecorder,
 };
 use crate::trace::state::StateHistory;
 use crate::trace::trace_buffer::{TextCapture, TraceBuffer};
@@ -55,7 +56,7 @@ impl Capture for TraceCaptureOptions {
     fn capture(self, run: &PendingRun<'_>) -> Option<Run<RunTrace>> {
         // Only a finished run tells where its violation is. Running it again costs little, unless it has programs.
         let is_sampled =
-            self.has_states && self.has_highlights && !run.scenario.metadata.runs_programs;
+            self.detail == TraceDetail::Highlights && !run.scenario.metadata.runs_programs;
         let finished = is_sampled.then(|| ().capture(run)).flatten();
         // Each attempt at the run has a recorder of its own.
         let is_full = Rc::new(RefCell::new(Rc::<Cell<bool>>::default()));
@@ -96,7 +97,8 @@ impl Capture for Details {
 
     fn capture(self, run: &PendingRun<'_>) -> Option<Run<DetailedTrace>> {
         let Self { has_states } = self;
-        let options = TraceCaptureOptions { has_states, ..TraceCaptureOptions::default() };
+        let detail = if has_states { TraceDetail::States } else { TraceDetail::Effects };
+        let options = TraceCaptureOptions { detail, ..TraceCaptureOptions::default() };
         Some(trace(run, &options, &|recorder| {
             recorder.states = has_states.then(StateHistory::default);
             recorder.lines = Some(SourceLocationRecorder::default());

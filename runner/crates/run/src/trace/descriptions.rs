@@ -62,7 +62,6 @@ pub(crate) fn cause(environment: &EnvironmentWithNames, input: &Input<'_>) -> Tr
 /// Describes an action that a handler performed, such as writing to disk or setting a timer.
 pub(crate) fn effect(environment: &EnvironmentWithNames, effect: &Effect<'_>) -> TraceLine {
     let disk = |text: String| TraceLine::new("disk", text, LineKind::Disk, LineStyle::Plain);
-    let timer = |text: String| TraceLine::new("timer", text, LineKind::Timer, LineStyle::Dim);
     match effect {
         Effect::Send { to, message } => {
             let to = match to {
@@ -78,11 +77,12 @@ pub(crate) fn effect(environment: &EnvironmentWithNames, effect: &Effect<'_>) ->
                 LineStyle::Plain,
             )
         }
-        Effect::SetTimer { timer: name, delay: after } => {
-            timer(format!("{} in {}", environment.print(name), delay(*after)))
+        Effect::SetTimer { timer, delay: after } => {
+            timer_set(&environment.print(timer), &delay(*after))
         }
-        Effect::CancelTimer { timer: name } => {
-            timer(format!("{} cancelled", environment.print(name)))
+        Effect::CancelTimer { timer } => {
+            let text = format!("{} cancelled", environment.print(timer));
+            TraceLine::new("timer", text, LineKind::Timer, LineStyle::Dim)
         }
         Effect::Write { record } => disk(environment.print(record)).with_topic(LineTopic::Write),
         Effect::Checkpoint { records } => disk(format!(
@@ -114,6 +114,11 @@ pub(crate) fn effect(environment: &EnvironmentWithNames, effect: &Effect<'_>) ->
         }
         other => TraceLine::new("", format!("{other:?}"), LineKind::Note, LineStyle::Plain),
     }
+}
+
+/// Describes the setting of a timer.
+pub(crate) fn timer_set(timer: &str, delay: &str) -> TraceLine {
+    TraceLine::new("timer", [timer, " in ", delay].concat(), LineKind::Timer, LineStyle::Dim)
 }
 
 /// Describes the actions that a Byzantine node skipped but an honest node would have taken. The actions that the

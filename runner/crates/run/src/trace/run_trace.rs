@@ -75,23 +75,34 @@ pub struct TraceCaptureOptions {
     pub from: Time,
     /// The last simulated time at which events are recorded.
     pub until: Time,
-    /// Whether to record process states, which is far slower than recording everything else.
-    pub has_states: bool,
-    /// Whether to also record the fields and log entries that the protocol selects for display. They are stored as
-    /// extra [state entries](StateFieldChange) whose paths start with `@`. Such a trace is meant for a timeline, so if
-    /// the states are large, it has them only at intervals and near the violation.
-    pub has_highlights: bool,
-    /// Whether to record effects other than sending a message and changing the role.
-    pub has_local_effects: bool,
+    /// What to record of each event. Anything else is neither formatted nor kept.
+    pub detail: TraceDetail,
     /// The maximum number of events to record.
     pub most_events: usize,
+}
+
+/// How much a trace records of each event. Each level includes the earlier ones.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum TraceDetail {
+    /// The input and the causes of an event, but none of its effects.
+    Causes,
+    /// The effects that other nodes can notice: messages and changes of role.
+    Messages,
+    /// All effects.
+    Effects,
+    /// The changes to the state of a process, which are far slower to record than everything else.
+    States,
+    /// The fields and log entries that the protocol selects for display. They are stored as extra [state
+    /// entries](StateFieldChange) whose paths start with `@`. Such a trace is meant for a timeline, so if the states are
+    /// large, it has them only at intervals and near the violation.
+    Highlights,
 }
 
 impl TraceCaptureOptions {
     /// Returns options that record the whole run, but omit the states of processes, which is much faster.
     #[must_use]
     pub fn without_states() -> Self {
-        Self { has_states: false, ..Self::default() }
+        Self { detail: TraceDetail::Effects, ..Self::default() }
     }
 }
 
@@ -101,9 +112,7 @@ impl Default for TraceCaptureOptions {
         Self {
             from: Time::ZERO,
             until: Time::MAX,
-            has_states: true,
-            has_highlights: false,
-            has_local_effects: true,
+            detail: TraceDetail::States,
             most_events: usize::MAX,
         }
     }
@@ -206,7 +215,7 @@ pub enum Effect {
         /// The name and arguments of the timer, as text.
         timer: Rc<str>,
         /// The delay until the timer fires, as a duration or a distribution.
-        delay: String,
+        delay: Rc<str>,
     },
     /// A timer is cancelled.
     CancelTimer {

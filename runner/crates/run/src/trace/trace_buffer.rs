@@ -124,6 +124,11 @@ impl TraceBuffer {
         self.ops.iter().filter(|(_, last)| **last >= self.forgotten_blocks).map(|(op, _)| &**op)
     }
 
+    /// Whether the buffer records anything. If not, nobody needs to format a line for it.
+    pub(super) const fn is_enabled(&self) -> bool {
+        self.times.is_some()
+    }
+
     /// The block for the current engine event, if one has been started.
     pub(super) fn open(&mut self) -> Option<&mut EventLines> {
         self.current.last_mut().filter(|_| self.is_open)
@@ -137,7 +142,7 @@ impl TraceBuffer {
         role: &'static str,
         line: TraceLine,
     ) {
-        if self.times.is_none() {
+        if !self.is_enabled() {
             return;
         }
         (self.is_open, self.asking) = (true, None);

@@ -1,13 +1,15 @@
 //! Exports a whole run as JSON Lines: all events, then all messages, then all operations. See
 //! `docs/reference/exports.md`.
 
-use std::io;
+use std::borrow::Cow;
+use std::io::{self, Write as _};
 
 use serde::Serialize;
-use serde_json::{Value as Json, json};
-use sim_run::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, RunTrace};
+use serde_json::Value as Json;
+use sim_core::internal::plan::Endpoint;
+use sim_run::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, Operation, RunTrace};
 
-use super::exact;
+use super::{Buffered, exact};
 
 /// An event in an exported trace.
 #[derive(Serialize)]
@@ -17,7 +19,7 @@ struct EventRecord<'a> {
     id: usize,
     number: u64,
     time_ns: Json,
-    place: Option<String>,
+    place: Option<Cow<'a, str>>,
     what: &'static str,
     text: String,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -63,7 +65,7 @@ struct ChangeRecord<'a> {
 struct MessageRecord<'a> {
     end: &'static str,
     end_ns: Option<Json>,
-    from: String,
+    from: Cow<'a, str>,
     id: usize,
     is_copy: bool,
     kind: &'static str,
@@ -72,25 +74,56 @@ struct MessageRecord<'a> {
     request: Option<String>,
     sent: usize,
     text: &'a str,
-    to: String,
+    to: Cow<'a, str>,
     r#type: &'static str,
 }
 
-pub(super) fn write(run: &RunTrace, out: &mut dyn io::Write) -> io::Result<()> {
-    (0..run.events.len()).try_for_each(|id| line(&event(run, EventId(id)), out))?;
-    (0..run.messages.len()).try_for_each(|id| line(&message(run, id), out))?;
-    (0..run.operations.len()).try_for_each(|id| line(&operation(run, id), out))
+/// A client operation.
+#[derive(Serialize)]
+struct OperationRecord<'a> {
+    #[serde(rename = "asked")]
+    request: &'a str,
+    completed: Option<usize>,
+    id: String,
+    invoked: usize,
+    is_blamed: bool,
+    is_ok: bool,
+    #[serde(rename = "told")]
+    reply: Option<&'a str>,
+    r#type: &'static str,
 }
 
-fn line(object: &impl Serialize, out: &mut dyn io::Write) -> io::Result<()> {
-    // The serializer writes a few bytes at a time, which is slow through a trait object.
-    let mut line = Vec::with_capacity(512);
-    serde_json::to_writer(&mut line, object)?;
-    line.push(b'\n');
-    out.write_all(&line)
+pub(super) fn write(run: &RunTrace, out: &mut Buffered<'_>) -> io::Result<()> {
+    let names = PlaceNames::of(run);
+    (0..run.events.len()).try_for_each(|id| line(&event(&names, EventId(id)), out))?;
+    (0..run.messages.len()).try_for_each(|id| line(&message(&names, id), out))?;
+    run.operations.iter().try_for_each(|it| line(&operation(it), out))
 }
 
-fn event(run: &RunTrace, id: EventId) -> EventRecord<'_> {
+fn line(object: &impl Serialize, out: &mut Buffered<'_>) -> io::Result<()> {
+    serde_json::to_writer(&mut *out, object)?;
+    out.write_all(b"\n")
+}
+
+/// The names of a run's nodes and clients, which would otherwise be formatted for each line.
+struct PlaceNames<'a> {
+    run: &'a RunTrace,
+    names: Vec<String>,
+}
+
+impl<'a> PlaceNames<'a> {
+    fn of(run: &'a RunTrace) -> Self {
+        Self { run, names: run.places.iter().map(|place| run.name(*place)).collect() }
+    }
+
+    fn get(&self, place: Endpoint) -> Cow<'_, str> {
+        let index = self.run.index(place);
+        index.map_or_else(|| self.run.name(place).into(), |index| self.names[index].as_str().into())
+    }
+}
+
+fn event<'a>(names: &'a PlaceNames<'_>, id: EventId) -> EventRecord<'a> {
+    let run = names.run;
     let event = run.event(id);
     let changed = event.changed.iter();
     EventRecord {
@@ -98,7 +131,7 @@ fn event(run: &RunTrace, id: EventId) -> EventRecord<'_> {
         id: id.0,
         number: event.number,
         time_ns: exact(event.time.as_nanos()),
-        place: event.place.map(|place| run.name(place)),
+        place: event.place.map(|place| names.get(place)),
         what: word(&event.what),
         text: run.headline(id),
         message: match event.what {
@@ -156,7 +189,8 @@ fn effect(effect: &Effect) -> EffectRecord<'_> {
     }
 }
 
-fn message(run: &RunTrace, id: usize) -> MessageRecord<'_> {
+fn message<'a>(names: &'a PlaceNames<'_>, id: usize) -> MessageRecord<'a> {
+    let run = names.run;
     let message = &run.messages[id];
     let (end, at) = match message.end {
         DeliveryStatus::Received(event) => ("received", Some(run.event(event).time)),
@@ -170,7 +204,7 @@ fn message(run: &RunTrace, id: usize) -> MessageRecord<'_> {
     MessageRecord {
         end,
         end_ns: at.map(|at| exact(at.as_nanos())),
-        from: run.name(message.from),
+        from: names.get(message.from),
         id,
         is_copy: message.is_copy,
         kind: message.kind,
@@ -179,21 +213,20 @@ fn message(run: &RunTrace, id: usize) -> MessageRecord<'_> {
         request: message.request.map(|request| request.to_string()),
         sent: message.sent.0,
         text: &message.text,
-        to: run.name(message.to),
+        to: names.get(message.to),
         r#type: "message",
     }
 }
 
-fn operation(run: &RunTrace, id: usize) -> Json {
-    let operation = &run.operations[id];
-    json!({
-        "type": "operation",
-        "id": operation.id.to_string(),
-        "asked": operation.request,
-        "told": operation.reply,
-        "is_ok": operation.is_ok,
-        "is_blamed": operation.is_blamed,
-        "invoked": operation.invoked.0,
-        "completed": operation.completed.map(|event| event.0),
-    })
+fn operation(operation: &Operation) -> OperationRecord<'_> {
+    OperationRecord {
+        request: &operation.request,
+        completed: operation.completed.map(|event| event.0),
+        id: operation.id.to_string(),
+        invoked: operation.invoked.0,
+        is_blamed: operation.is_blamed,
+        is_ok: operation.is_ok,
+        reply: operation.reply.as_deref(),
+        r#type: "operation",
+    }
 }

@@ -11,12 +11,14 @@
 //! at the same instant.
 
 use std::collections::BTreeMap;
-use std::io;
+use std::io::{self, Write as _};
 
-use serde_json::{Value as Json, json};
+use serde::Serialize;
 use sim_core::Time;
 use sim_core::internal::plan::Endpoint;
 use sim_run::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, MessageId, RunTrace};
+
+use super::Buffered;
 
 /// The track IDs within a process.
 const STEPS: u32 = 1;
@@ -26,7 +28,7 @@ const OPERATIONS: u32 = 3;
 /// The displayed length of a step.
 const STEP_LENGTH_NS: u64 = 1_000;
 
-pub(super) fn write(run: &RunTrace, out: &mut dyn io::Write) -> io::Result<()> {
+pub(super) fn write(run: &RunTrace, out: &mut Buffered<'_>) -> io::Result<()> {
     out.write_all(b"{\"displayTimeUnit\":\"ms\",\"traceEvents\":[")?;
     let mut events = EventWriter { out, comma: "\n", written: Ok(()) };
     names(run, &mut events);
@@ -38,34 +40,84 @@ pub(super) fn write(run: &RunTrace, out: &mut dyn io::Write) -> io::Result<()> {
     out.write_all(b"\n]}\n")
 }
 
+/// An event of the format. It has only the fields that its phase, `ph`, uses. Times are in microseconds.
+#[derive(Default, Serialize)]
+struct TraceEvent<'a> {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    args: Option<Arguments<'a>>,
+    /// The slice to which an arrow is bound.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    bp: Option<&'static str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cat: Option<&'static str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    dur: Option<f64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    id: Option<usize>,
+    name: &'a str,
+    ph: &'static str,
+    pid: usize,
+    /// The scope of a marker.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    s: Option<&'static str>,
+    tid: u32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ts: Option<f64>,
+}
+
+#[derive(Serialize)]
+#[serde(untagged)]
+enum Arguments<'a> {
+    Name { name: &'a str },
+    Order { sort_index: usize },
+    Step { effects: Vec<String>, event: usize, what: &'a str },
+    Operation { blamed: bool, told: &'a str },
+}
+
+impl<'a> TraceEvent<'a> {
+    /// Creates an event of a phase and a category, on a track of a process.
+    fn new(
+        (ph, cat): (&'static str, &'static str),
+        name: &'a str,
+        (pid, tid): (usize, u32),
+        time: Time,
+    ) -> Self {
+        let ts = Some(length_us(time.as_nanos()));
+        Self { ph, cat: Some(cat), name, pid, tid, ts, ..Self::default() }
+    }
+
+    fn lasting(self, nanos: u64) -> Self {
+        Self { dur: Some(length_us(nanos)), ..self }
+    }
+}
+
 /// Writes a JSON array of events, one per line.
-struct EventWriter<'a> {
-    out: &'a mut dyn io::Write,
+struct EventWriter<'a, 'b> {
+    out: &'a mut Buffered<'b>,
     /// The separator to write before the next event.
     comma: &'static str,
     written: io::Result<()>,
 }
 
-impl EventWriter<'_> {
-    fn push(&mut self, event: Json) {
-        let comma = std::mem::replace(&mut self.comma, ",\n");
+impl EventWriter<'_, '_> {
+    fn push(&mut self, event: &TraceEvent<'_>) {
         if self.written.is_ok() {
-            self.written = write!(self.out, "{comma}{event}");
+            self.written = self.write(event);
         }
     }
-}
 
-/// Converts a simulated time to a JSON number of microseconds.
-fn us(time: Time) -> Json {
-    length_us(time.as_nanos())
+    fn write(&mut self, event: &TraceEvent<'_>) -> io::Result<()> {
+        self.out.write_all(std::mem::replace(&mut self.comma, ",\n").as_bytes())?;
+        Ok(serde_json::to_writer(&mut *self.out, event)?)
+    }
 }
 
 /// Converts nanoseconds to fractional microseconds. Perfetto truncates when it converts back to nanoseconds, so the
 /// result is rounded up if necessary to preserve the exact value.
 #[expect(clippy::float_arithmetic, reason = "the format counts in microseconds, with fractions")]
-fn length_us(nanos: u64) -> Json {
+fn length_us(nanos: u64) -> f64 {
     let us = nanos as f64 / 1_000.0;
-    json!(if ((us * 1_000.0) as u64) < nanos { us.next_up() } else { us })
+    if ((us * 1_000.0) as u64) < nanos { us.next_up() } else { us }
 }
 
 /// Returns the Perfetto process ID of a node or client, or 0 for events that belong to neither.
@@ -74,79 +126,77 @@ fn process(run: &RunTrace, place: Option<Endpoint>) -> usize {
     place.map_or(0, |place| place + 1)
 }
 
-fn names(run: &RunTrace, events: &mut EventWriter<'_>) {
+fn names(run: &RunTrace, events: &mut EventWriter<'_, '_>) {
     let places = run.places.iter().map(|place| run.name(*place));
     let processes = [String::from("world")].into_iter().chain(places).enumerate();
     for (pid, name) in processes {
-        let about = |what: &str, tid: u32, args: Json| json!({ "ph": "M", "name": what, "pid": pid, "tid": tid, "args": args });
-        events.push(about("process_name", 0, json!({ "name": name })));
-        events.push(about("process_sort_index", 0, json!({ "sort_index": pid })));
+        let mut about = |name, tid, args| {
+            let args = Some(args);
+            events.push(&TraceEvent { ph: "M", name, pid, tid, args, ..TraceEvent::default() });
+        };
+        about("process_name", 0, Arguments::Name { name: &name });
+        about("process_sort_index", 0, Arguments::Order { sort_index: pid });
         let lanes: &[(u32, &str)] = match pid.checked_sub(1).map(|place| run.places[place]) {
             None => &[],
             Some(Endpoint::Machine(_)) => &[(STEPS, "steps"), (ROLES, "role")],
             Some(Endpoint::Client(_)) => &[(STEPS, "steps"), (OPERATIONS, "operations")],
         };
         for (tid, name) in lanes {
-            events.push(about("thread_name", *tid, json!({ "name": name })));
+            about("thread_name", *tid, Arguments::Name { name });
         }
     }
 }
 
-fn steps(run: &RunTrace, events: &mut EventWriter<'_>) {
+fn steps(run: &RunTrace, events: &mut EventWriter<'_, '_>) {
     let lengths = lengths(run);
     for (id, event) in (0..).map(EventId).zip(&run.events) {
         let Some(place) = event.place else { continue };
         let effects: Vec<String> =
             event.effects.iter().map(|effect| run.in_words(effect)).collect();
         let what = run.headline(id);
-        let args = json!({ "event": id.0, "what": what, "effects": effects });
-        let pid = process(run, Some(place));
-        events.push(json!({
-            "ph": "X", "cat": "step", "name": what, "pid": pid, "tid": STEPS,
-            "ts": us(event.time), "dur": length_us(lengths[id.0]), "args": args,
-        }));
+        let args = Some(Arguments::Step { effects, event: id.0, what: &what });
+        let track = (process(run, Some(place)), STEPS);
+        let step = TraceEvent::new(("X", "step"), &what, track, event.time);
+        events.push(&TraceEvent { args, ..step.lasting(lengths[id.0]) });
         messages(run, id, events);
         if let EventKind::Violation { property, .. } = &event.what {
-            events.push(json!({
-                "ph": "i", "s": "g", "cat": "violation", "name": format!("VIOLATED {property}"),
-                "pid": pid, "tid": STEPS, "ts": us(event.time),
-            }));
+            let name = format!("VIOLATED {property}");
+            let marker = TraceEvent::new(("i", "violation"), &name, track, event.time);
+            events.push(&TraceEvent { s: Some("g"), ..marker });
         }
     }
 }
 
 /// Writes the start or end of an arrow for each message that a step sends or receives. A message that was never
 /// delivered gets a marker instead.
-fn messages(run: &RunTrace, id: EventId, events: &mut EventWriter<'_>) {
+fn messages(run: &RunTrace, id: EventId, events: &mut EventWriter<'_, '_>) {
     let event = run.event(id);
-    let pid = process(run, event.place);
-    let arrow = |ph: &str, MessageId(id): MessageId| {
-        json!({
-            "ph": ph, "bp": "e", "cat": "message", "id": id, "name": run.messages[id].kind,
-            "pid": pid, "tid": STEPS, "ts": us(event.time),
-        })
+    let track = (process(run, event.place), STEPS);
+    let arrow = |ph, MessageId(id)| TraceEvent {
+        bp: Some("e"),
+        id: Some(id),
+        ..TraceEvent::new((ph, "message"), run.messages[id].kind, track, event.time)
     };
     if let EventKind::Received(message) = event.what
         && run.message(message).sent != id
     {
-        events.push(arrow("f", message));
+        events.push(&arrow("f", message));
     }
     let mut marks = Vec::new();
     for effect in &event.effects {
         let Effect::Sent(id) = *effect else { continue };
         let message = run.message(id);
         if let DeliveryStatus::Received(_) = message.end {
-            events.push(arrow("s", id));
+            events.push(&arrow("s", id));
         } else {
             let (kind, to) = (message.kind, run.name(message.to));
-            let name = format!("{kind} -> {to}: {}", message.end.trouble().unwrap_or_default());
-            marks.push(json!({
-                "ph": "i", "s": "t", "cat": "message", "name": name, "pid": pid, "tid": STEPS,
-                "ts": us(event.time),
-            }));
+            marks.push(format!("{kind} -> {to}: {}", message.end.trouble().unwrap_or_default()));
         }
     }
-    marks.into_iter().for_each(|mark| events.push(mark));
+    for name in &marks {
+        let marker = TraceEvent::new(("i", "message"), name, track, event.time);
+        events.push(&TraceEvent { s: Some("t"), ..marker });
+    }
 }
 
 /// Computes how long each step is drawn, in nanoseconds. Steps are shortened where they would otherwise overlap.
@@ -170,14 +220,13 @@ fn lengths(run: &RunTrace) -> Vec<u64> {
     lengths
 }
 
-fn roles(run: &RunTrace, events: &mut EventWriter<'_>) {
+fn roles(run: &RunTrace, events: &mut EventWriter<'_, '_>) {
     let mut now: BTreeMap<Endpoint, (&str, Time)> = BTreeMap::new();
     let mut over = |place: Endpoint, role: &str, since: Time, until: Time| {
         if !role.is_empty() && until > since {
-            events.push(json!({
-                "ph": "X", "cat": "role", "name": role, "pid": process(run, Some(place)),
-                "tid": ROLES, "ts": us(since), "dur": length_us(until.since(since).as_nanos()),
-            }));
+            let slice =
+                TraceEvent::new(("X", "role"), role, (process(run, Some(place)), ROLES), since);
+            events.push(&slice.lasting(until.since(since).as_nanos()));
         }
     };
     for event in &run.events {
@@ -193,31 +242,28 @@ fn roles(run: &RunTrace, events: &mut EventWriter<'_>) {
     }
 }
 
-fn operations(run: &RunTrace, events: &mut EventWriter<'_>) {
+fn operations(run: &RunTrace, events: &mut EventWriter<'_, '_>) {
     for operation in &run.operations {
         let (begun, ended) = (run.event(operation.invoked).time, operation.completed);
         let ended = ended.map_or_else(|| run.end(), |id| run.event(id).time);
         let reply = operation.reply.as_deref().unwrap_or("no reply yet");
-        events.push(json!({
-            "ph": "X", "cat": "operation", "name": format!("{} {}", operation.id, operation.request),
-            "pid": process(run, Some(Endpoint::Client(operation.id.client))), "tid": OPERATIONS,
-            "ts": us(begun), "dur": length_us(ended.since(begun).as_nanos()),
-            "args": { "told": reply, "blamed": operation.is_blamed },
-        }));
+        let args = Some(Arguments::Operation { blamed: operation.is_blamed, told: reply });
+        let name = format!("{} {}", operation.id, operation.request);
+        let track = (process(run, Some(Endpoint::Client(operation.id.client))), OPERATIONS);
+        let slice = TraceEvent::new(("X", "operation"), &name, track, begun);
+        events.push(&TraceEvent { args, ..slice.lasting(ended.since(begun).as_nanos()) });
     }
 }
 
 /// Writes each fault as a separate asynchronous span, because faults may overlap.
-fn faults(run: &RunTrace, events: &mut EventWriter<'_>) {
+fn faults(run: &RunTrace, events: &mut EventWriter<'_, '_>) {
     for (id, event) in run.events.iter().enumerate() {
         let EventKind::FaultBegins { fault, text } = &event.what else { continue };
         let otherwise = if fault.kind.has_an_end() { run.end() } else { event.time };
         let ends = fault.until.map_or(otherwise, |until| until.min(run.end()));
         for (ph, time) in [("b", event.time), ("e", ends.max(event.time))] {
-            events.push(json!({
-                "ph": ph, "cat": "fault", "id": id, "name": text, "pid": 0, "tid": 0,
-                "ts": us(time),
-            }));
+            let end = TraceEvent::new((ph, "fault"), text, (0, 0), time);
+            events.push(&TraceEvent { id: Some(id), ..end });
         }
     }
 }

@@ -3,11 +3,14 @@
 //! delimiter between executions, is empty because there is only one execution.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io;
+use std::io::{self, Write as _};
 use std::rc::Rc;
 
+use serde::Serializer as _;
 use sim_core::internal::plan::Endpoint;
 use sim_run::trace::run_trace::{ENVIRONMENT, EventId, RunTrace};
+
+use super::Buffered;
 
 /// The regular expression that ShiViz uses to parse the log.
 const EXPRESSION: &str = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)";
@@ -37,7 +40,7 @@ impl VectorClockIndices {
     }
 }
 
-pub(super) fn write(run: &RunTrace, out: &mut dyn io::Write) -> io::Result<()> {
+pub(super) fn write(run: &RunTrace, out: &mut Buffered<'_>) -> io::Result<()> {
     write!(out, "{EXPRESSION}\n\n")?;
     let (lanes, last_use) = (VectorClockIndices::of(run), last_use(run));
     // Faults are independent, but ShiViz treats them as events on one host, so each fault's clock includes all earlier
@@ -62,10 +65,10 @@ pub(super) fn write(run: &RunTrace, out: &mut dyn io::Write) -> io::Result<()> {
             }
         }
         clock[own] += 1;
-        let known = lanes.names.iter().filter(|(_, place)| clock[**place] > 0);
-        let known: BTreeMap<&str, u32> = known.map(|(name, at)| (&**name, clock[*at])).collect();
+        let known = lanes.names.iter().map(|(name, at)| (name, clock[*at]));
         write!(out, "{} ", run.whose(id))?;
-        serde_json::to_writer(&mut *out, &known)?;
+        serde_json::Serializer::new(&mut *out)
+            .collect_map(known.filter(|(_, count)| *count > 0))?;
         writeln!(out, "\n{} {}", event.time, run.headline(id).replace('\n', " "))?;
         let clock: VectorClock = clock.into();
         last[own] = Rc::clone(&clock);

@@ -1,18 +1,22 @@
 //! Checks that exported traces are well formed and match the runs that they were generated from.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::{self, Write};
+use std::io;
 use std::path::Path;
 
 use serde_json::Value as Json;
 use sim_run::catalogue::Catalogue;
-use sim_run::trace::run_trace::{DeliveryStatus, EventId, EventKind, RunTrace};
+use sim_run::trace::run_trace::{
+    DeliveryStatus, EventId, EventKind, RunTrace, TraceCaptureOptions, TraceDetail,
+};
 use sim_scenario::ScenarioSource;
 use sim_search::verdict::single_run;
 
-use super::{DiagramExtent, events, mermaid, perfetto, shiviz};
+use super::{
+    Buffered, DiagramExtent, ExportFormat, PreparedExport, events, mermaid, perfetto, shiviz,
+};
 
-fn run(scenario: &str, seed: u64) -> RunTrace {
+fn run(scenario: &str, seed: u64, detail: TraceDetail) -> RunTrace {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios").join(scenario);
     let mut source = ScenarioSource::read(path).expect("the file exists");
     if scenario.contains("swarm") {
@@ -22,12 +26,15 @@ fn run(scenario: &str, seed: u64) -> RunTrace {
     let prepared = Catalogue::from_iter(sim_protocols::engines())
         .prepare(&source)
         .unwrap_or_else(|error| panic!("{error}"));
-    single_run::trace(&prepared, seed, None)
+    let mut options = TraceCaptureOptions::default();
+    options.detail = detail;
+    single_run::excerpt(&prepared, seed, None, &options).expect("the trace has no size limit")
 }
 
 /// Returns sample runs that together cover clients, crashes, stalled links, and duplicated and lost messages. Two of
 /// the runs violate a property.
-fn runs() -> Vec<RunTrace> {
+fn runs(format: ExportFormat) -> Vec<RunTrace> {
+    let run = |scenario, seed| run(scenario, seed, format.detail().expect("it shows events"));
     vec![
         run("raft/flaws/no_read_index.yaml", 0),
         run("raft/flaws/duplicate_votes_counted.yaml", 0),
@@ -36,15 +43,29 @@ fn runs() -> Vec<RunTrace> {
     ]
 }
 
-fn written(write: fn(&RunTrace, &mut dyn Write) -> io::Result<()>, run: &RunTrace) -> String {
+fn written(write: fn(&RunTrace, &mut Buffered<'_>) -> io::Result<()>, run: &RunTrace) -> String {
     let mut text = Vec::new();
-    write(run, &mut text).expect("writing to a Vec cannot fail");
+    PreparedExport::Events(run, write).write(&mut text).expect("writing to a Vec cannot fail");
     String::from_utf8(text).expect("a text")
 }
 
 #[test]
+fn more_detail_would_not_change_an_export() {
+    let scenario = "raft/flaws/no_read_index.yaml";
+    let whole = run(scenario, 0, TraceDetail::States);
+    let compare = |format: ExportFormat, text: fn(&RunTrace) -> String| {
+        let least = run(scenario, 0, format.detail().expect("it shows events"));
+        assert!(least.events.iter().all(|event| event.changed.is_empty()), "{format:?}");
+        assert_eq!(text(&least), text(&whole), "{format:?}");
+    };
+    compare(ExportFormat::Mermaid, |run| mermaid::text(run, DiagramExtent::End, &mut Vec::new()));
+    compare(ExportFormat::Perfetto, |run| written(perfetto::write, run));
+    compare(ExportFormat::Shiviz, |run| written(shiviz::write, run));
+}
+
+#[test]
 fn every_line_is_valid_mermaid() {
-    for run in runs() {
+    for run in runs(ExportFormat::Mermaid) {
         let text = mermaid::text(&run, DiagramExtent::End, &mut Vec::new());
         let mut lines = text.lines();
         assert_eq!(lines.next(), Some("sequenceDiagram"));
@@ -77,7 +98,7 @@ fn every_line_is_valid_mermaid() {
 
 #[test]
 fn a_clock_counts_its_own_events_and_those_that_it_depends_on() {
-    for run in runs() {
+    for run in runs(ExportFormat::Shiviz) {
         let text = written(shiviz::write, &run);
         let mut lines = text.lines();
         assert_eq!(lines.next(), Some(r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)"));
@@ -117,7 +138,7 @@ fn a_clock_counts_its_own_events_and_those_that_it_depends_on() {
 
 #[test]
 fn slices_of_a_lane_nest_and_arrows_end_in_slices() {
-    for run in runs() {
+    for run in runs(ExportFormat::Perfetto) {
         let trace: Json = serde_json::from_str(&written(perfetto::write, &run)).expect("JSON");
         let events = trace["traceEvents"].as_array().expect("a list");
         let nanos = |event: &Json, key: &str| {
@@ -163,7 +184,7 @@ fn slices_of_a_lane_nest_and_arrows_end_in_slices() {
 
 #[test]
 fn cross_references_are_consistent() {
-    for run in runs() {
+    for run in runs(ExportFormat::Events) {
         let text = written(events::write, &run);
         let lines = text.lines().map(|line| serde_json::from_str(line).expect("JSON"));
         let lines: Vec<Json> = lines.collect();

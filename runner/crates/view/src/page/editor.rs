@@ -8,7 +8,7 @@ use sim_core::internal::rng::RootRngKeys;
 use sim_run::catalogue::Catalogue;
 use sim_run::editable::{Adjustment, EditableRun, EditedScenario, FAULT_DURATION};
 use sim_run::scenario::RunnableScenario;
-use sim_run::trace::run_trace::TraceCaptureOptions;
+use sim_run::trace::run_trace::{TraceCaptureOptions, TraceDetail};
 use sim_scenario::{AddedScenarioEntry, ScenarioSource};
 use sim_search::verdict::single_run;
 use sim_text::words::grouped;
@@ -62,7 +62,7 @@ impl TimelineEditor<'_> {
         let (played, refused) = apply(&editable, address)?;
         let mut excerpt = TraceCaptureOptions::default();
         excerpt.most_events = MAX_EVENTS;
-        excerpt.has_highlights = true;
+        excerpt.detail = TraceDetail::Highlights;
         let Some(run) = single_run::excerpt(&played.scenario, editable.seed, None, &excerpt) else {
             bail!(
                 "this run has more than {} events, too many for the HTML timeline: shorten it, for example with --for 5s",

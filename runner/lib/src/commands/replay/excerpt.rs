@@ -7,7 +7,7 @@ use std::rc::Rc;
 use anyhow::bail;
 use sim_core::{Duration, Time};
 use sim_run::process::watch::{self, RunProgress};
-use sim_run::trace::run_trace::{RunTrace, TraceCaptureOptions};
+use sim_run::trace::run_trace::{RunTrace, TraceCaptureOptions, TraceDetail};
 use sim_search::progress::StatusLine;
 use sim_search::verdict::single_run;
 use sim_text::durations::rough;
@@ -21,11 +21,11 @@ use crate::args::ReplayArgs;
 const MAX_EVENTS: usize = 1_000_000;
 
 /// Builds the options for recording the part of the run that `--from` and `--until` select.
-pub(super) fn excerpt(args: &ReplayArgs, has_states: bool) -> TraceCaptureOptions {
+pub(super) fn excerpt(args: &ReplayArgs, detail: TraceDetail) -> TraceCaptureOptions {
     let mut excerpt = TraceCaptureOptions::default();
     excerpt.from = args.from.map_or(Time::ZERO, at);
     excerpt.until = args.until.map_or(Time::MAX, at);
-    excerpt.has_states = has_states;
+    excerpt.detail = detail;
     excerpt.most_events = MAX_EVENTS;
     excerpt
 }

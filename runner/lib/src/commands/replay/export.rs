@@ -2,6 +2,7 @@
 
 use anyhow::{Context as _, anyhow};
 use sim_run::catalogue::Catalogue;
+use sim_run::report::RunReport;
 use sim_text::outputs;
 use sim_text::words::{WIDTH, wrapped};
 use sim_view::export::{DiagramExtent, ExportFormat, exported};
@@ -10,22 +11,19 @@ use sim_view::terminal::{BufferedStdout, ColorMode, print_error};
 use super::{ReplayTarget, excerpt};
 use crate::args::ReplayArgs;
 
-/// Exports the run in each requested format. Returns `true` if an export was written to standard output, in which case
-/// the usual trace should not be printed.
+/// Exports the run in each requested format. Returns the run's outcome if a format has needed its events.
 pub(super) fn all(
     catalogue: &Catalogue,
     run: &ReplayTarget,
     args: &ReplayArgs,
     out: &mut BufferedStdout,
     color: ColorMode,
-) -> anyhow::Result<bool> {
+) -> anyhow::Result<Option<RunReport>> {
     let exports = &args.exports;
     let notations = || exports.iter().map(|export| export.format);
-    let has_states = notations().any(|notation| notation == ExportFormat::Events);
-    let events = notations().any(ExportFormat::has_events);
-    let mut options = excerpt::excerpt(args, has_states);
-    options.has_local_effects = notations().any(ExportFormat::has_local_effects);
-    let events = events.then(|| excerpt::record(run, &options)).transpose()?;
+    let detail = notations().filter_map(ExportFormat::detail).max();
+    let events =
+        detail.map(|detail| excerpt::record(run, &excerpt::excerpt(args, detail))).transpose()?;
     // Generate all the exports before writing any, so that nothing is written if one of the formats cannot represent
     // the run.
     let (scenario, models) = (&run.scenario, catalogue.models());
@@ -34,21 +32,17 @@ pub(super) fn all(
         exported(notations(), scenario, run.seed, run.recording(), events.as_ref(), extent, models);
     let width = WIDTH - "error: ".len();
     let (texts, notes) = all.map_err(|why| anyhow!(wrapped(&why, width).join("\n       ")))?;
-    let mut is_printed = false;
     for (export, text) in exports.iter().zip(texts) {
         match &export.file {
             Some(file) => {
                 outputs::write_with(file, &export.format.origin(), |file| text.write(file))
                     .with_context(|| format!("cannot write {}", file.display()))?
             }
-            None => {
-                text.write(out)?;
-                is_printed = true;
-            }
+            None => text.write(out)?,
         }
     }
     for note in notes {
         print_error(color, &wrapped(&format!("note: {note}"), WIDTH).join("\n"));
     }
-    Ok(is_printed)
+    Ok(events.map(|trace| trace.outcome))
 }

@@ -93,6 +93,17 @@ impl DeliveryTracker {
         in_flight.remove(&place)
     }
 
+    /// Removes and returns the message on this link that is due, unless there are several.
+    pub(super) fn take_only_due(
+        &mut self,
+        (from, to): (Endpoint, Endpoint),
+        now: Time,
+    ) -> Option<PendingDelivery> {
+        let in_flight = &mut self.links.get_mut(&(to, from))?.in_flight;
+        let due = in_flight.keys().take(2).filter(|(due, _)| *due <= now).count();
+        (due == 1).then(|| in_flight.pop_first())?.map(|(_, flight)| flight)
+    }
+
     /// Removes and returns a message that was due now but could not be delivered.
     pub(super) fn take_undeliverable(
         &mut self,

@@ -28,6 +28,11 @@ impl<T> CountingList<T> {
         self.kept.as_mut()?.get_mut(number)
     }
 
+    /// Returns the latest item, or `None` if items are not stored.
+    pub(super) fn last(&mut self) -> Option<&mut T> {
+        self.kept.as_mut()?.last_mut()
+    }
+
     pub(super) fn into_vec(self) -> Vec<T> {
         self.kept.unwrap_or_default()
     }

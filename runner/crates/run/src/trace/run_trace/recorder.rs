@@ -14,6 +14,7 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use sim_core::chance::DelayDistribution;
 use sim_core::internal::check::Violation;
 use sim_core::internal::engine::ProtocolMetadata;
 use sim_core::internal::events::{Event as EngineEvent, Input, Observer};
@@ -30,7 +31,10 @@ use super::indexed_list::CountingList;
 use super::source_locations::{EffectSourceLocations, SourceLocationRecorder};
 use super::state_allowance::{StateAllowance, Unrecorded};
 use super::state_changes::StateTracker;
-use super::{Effect, Event, EventId, EventKind, Message, Operation, RunTrace, TraceCaptureOptions};
+use super::{
+    Effect, Event, EventId, EventKind, Message, Operation, RunTrace, TraceCaptureOptions,
+    TraceDetail,
+};
 use crate::process::{log_capture, source_paths};
 use crate::report::RunReport;
 use crate::trace::line::{LineKind, LineStyle, TraceLine};
@@ -43,6 +47,8 @@ pub struct TraceRecorder {
     environment: EnvironmentWithNames,
     kinds: &'static [&'static str],
     events: CountingList<Event>,
+    /// The effects of the last event. Collecting them here lets the event allocate exactly what it needs, once.
+    effects: Vec<Effect>,
     messages: CountingList<Message>,
     operations: CountingList<Operation>,
     violation: Option<EventId>,
@@ -89,6 +95,8 @@ struct ProcessTraceState {
     highlighted: DisplayedState,
     /// The event that set each timer, keyed by timer name.
     timers: BTreeMap<Rc<str>, EventId>,
+    /// The delay of the latest timer, with its text. Most timers are set again with the same delay.
+    delay: Option<(DelayDistribution, Rc<str>)>,
     /// For each pending disk sync, the event in which the process requested it.
     syncs: BTreeMap<Tag, EventId>,
     /// The step that is waiting for a flush.
@@ -105,8 +113,7 @@ impl TraceRecorder {
         metadata: &ProtocolMetadata,
         excerpt: &TraceCaptureOptions,
     ) -> Self {
-        let highlight =
-            (excerpt.has_states && excerpt.has_highlights).then_some(metadata.highlight);
+        let highlight = (excerpt.detail == TraceDetail::Highlights).then_some(metadata.highlight);
         Self { highlight, ..Self::new(environment, metadata.messages, excerpt.clone(), None) }
     }
 
@@ -120,7 +127,7 @@ impl TraceRecorder {
         Self::new(
             environment,
             &[],
-            TraceCaptureOptions { has_states: false, ..TraceCaptureOptions::default() },
+            TraceCaptureOptions { detail: TraceDetail::Causes, ..TraceCaptureOptions::default() },
             Some(trace_buffer),
         )
     }
@@ -134,6 +141,7 @@ impl TraceRecorder {
         Self {
             kinds,
             events: CountingList::new(trace_buffer.is_none()),
+            effects: Vec::new(),
             messages: CountingList::new(trace_buffer.is_none()),
             operations: CountingList::new(trace_buffer.is_none()),
             violation: None,
@@ -193,6 +201,7 @@ impl TraceRecorder {
                 self.violated(violation.time, violation);
             }
         }
+        self.complete_last_event();
         let machines = (0..self.environment.plan.machines())
             .map(|machine| Endpoint::Machine(MachineId(machine)));
         let clients = (0..).map(ClientId).zip(&self.clients).map(|(id, _)| Endpoint::Client(id));
@@ -275,11 +284,7 @@ impl TraceRecorder {
         cause: Option<EventId>,
     ) -> EventId {
         let id = EventId(self.events.next());
-        // The previous event is complete, and most events have fewer effects than a vector's first capacity.
-        if let Some(previous) = id.0.checked_sub(1).and_then(|index| self.events.get(index)) {
-            previous.effects.shrink_to_fit();
-            previous.changed.shrink_to_fit();
-        }
+        self.complete_last_event();
         self.is_full.set(id.0 >= self.excerpt.most_events);
         self.trace_buffer.link(id, cause);
         // Global events are independent of each other, so they have no predecessor.
@@ -300,18 +305,31 @@ impl TraceRecorder {
         id
     }
 
+    fn complete_last_event(&mut self) {
+        if let Some(last) = self.events.last() {
+            last.effects = self.effects.split_off(0);
+            last.changed.shrink_to_fit();
+        }
+    }
+
+    /// Whether the structured trace has this much detail.
+    fn keeps(&self, detail: TraceDetail) -> bool {
+        self.excerpt.detail >= detail
+    }
+
     /// Records an effect of the last event.
     fn add(&mut self, effect: Effect) {
-        let is_local = !matches!(effect, Effect::Sent(_) | Effect::Becomes(_));
-        let is_wanted = self.excerpt.has_local_effects || !is_local;
-        let Some(now) = self.now.filter(|_| is_wanted) else { return };
-        let Some(Event { effects, .. }) = self.events.get(now.0) else { return };
+        let detail = match effect {
+            Effect::Sent(_) | Effect::Becomes(_) => TraceDetail::Messages,
+            _ => TraceDetail::Effects,
+        };
+        let Some(now) = self.now.filter(|_| self.keeps(detail)) else { return };
         // Do not assign a source location to a log message. The pending location belongs to the next effect that is not
         // a log message.
         if let Some(lines) = self.lines.as_mut().filter(|_| !matches!(effect, Effect::Note(_))) {
-            lines.causes(now, effects.len());
+            lines.causes(now, self.effects.len());
         }
-        effects.push(effect);
+        self.effects.push(effect);
     }
 
     /// Starts a new block of lines in the text trace. `line` describes the event, and the event's effects are added

@@ -5,7 +5,7 @@ use std::path::Path;
 use serde::Serialize;
 use sim_run::catalogue::Catalogue;
 use sim_run::process::watch;
-use sim_run::trace::run_trace::{EventId, EventKind, RunTrace, TraceCaptureOptions};
+use sim_run::trace::run_trace::{EventId, EventKind, RunTrace, TraceCaptureOptions, TraceDetail};
 use sim_scenario::ScenarioSource;
 use sim_search::verdict::summary::Failure;
 use sim_search::verdict::{VerdictKind, single_run};
@@ -83,8 +83,7 @@ impl DrawnRun {
     ) -> Option<Self> {
         let mut excerpt = TraceCaptureOptions::default();
         excerpt.most_events = MAX_EVENTS;
-        excerpt.has_states = has_timeline;
-        excerpt.has_highlights = has_timeline;
+        excerpt.detail = if has_timeline { TraceDetail::Highlights } else { TraceDetail::Effects };
         let run = single_run::excerpt(report.prepared, failure.seed, None, &excerpt)?;
         if run.outcome.fingerprint != failure.fingerprint {
             return None;

@@ -28,14 +28,12 @@ pub(super) struct PendingOperation {
 impl TraceRecorder {
     pub(super) fn invoked(&mut self, time: Time, id: RequestId, request: &dyn Debug) {
         let (me, request) = (Some(Endpoint::Client(id.client)), self.environment.print(request));
-        let line = TraceLine::new(
-            "invokes",
-            format!("{id} {request}"),
-            LineKind::Operation,
-            LineStyle::Plain,
-        );
-        self.write_cause(time, me, line.about(id));
-        self.trace_buffer.mark_send(Some(id));
+        if self.trace_buffer.is_enabled() {
+            let text = format!("{id} {request}");
+            let line = TraceLine::new("invokes", text, LineKind::Operation, LineStyle::Plain);
+            self.write_cause(time, me, line.about(id));
+            self.trace_buffer.mark_send(Some(id));
+        }
         let invoked = self.record_event(time, me, EventKind::Invoked(id), self.now);
         let open = self.begin_operation(time, id, request, invoked);
         self.open.insert(id, open);
@@ -83,6 +81,9 @@ impl TraceRecorder {
         }
         self.sent =
             Some(OutgoingMessage { is_retry, ..OutgoingMessage::of(me, "request", &request) });
+        if !self.trace_buffer.is_enabled() {
+            return;
+        }
         if !is_on_a_line {
             let text = format!("{id} {}", if is_retry { "retry" } else { &request.text });
             self.write(time, Some(me), TraceLine { text, ..request });
@@ -100,6 +101,13 @@ impl TraceRecorder {
         answer: &NodeResponse<&dyn Debug>,
     ) {
         let me = Endpoint::Client(id.client);
+        // Consider every process with the sender's identity, because a Byzantine node can run as two processes.
+        let machines = (0..self.environment.plan.machines()).map(MachineId);
+        let machines = machines.filter(|machine| self.environment.plan.identity(*machine) == from);
+        let machines: Vec<Endpoint> = machines.map(Endpoint::Machine).collect();
+        if let Some(delivery) = self.take_without_text(time, machines[0], me) {
+            return self.delivered(time, me, &delivery);
+        }
         let (text, line_style) = descriptions::answer(&self.environment, answer);
         let line = TraceLine::new(
             format!("<= {}", self.environment.node(from)),
@@ -112,10 +120,6 @@ impl TraceRecorder {
             NodeResponse::Reply(_) => "reply",
             NodeResponse::Redirect(_) => "redirect",
         };
-        // Consider every process with the sender's identity, because a Byzantine node can run as two processes.
-        let machines = (0..self.environment.plan.machines()).map(MachineId);
-        let machines = machines.filter(|machine| self.environment.plan.identity(*machine) == from);
-        let machines: Vec<Endpoint> = machines.map(Endpoint::Machine).collect();
         let sent = OutgoingMessage::of(machines[0], kind, &line);
         self.write_cause(time, Some(me), TraceLine { text: format!("{id} {}", line.text), ..line });
         self.received(time, me, &machines, &sent);
@@ -129,19 +133,20 @@ impl TraceRecorder {
         outcome: &Outcome<&dyn Debug>,
     ) {
         let now = self.current_client_event(time, id.client);
-        let request = self.environment.print(request);
         // If the operation is not being tracked, it was invoked before recording started, so create its entry now.
-        let open = self
-            .open
-            .remove(&id)
-            .unwrap_or_else(|| self.begin_operation(time, id, request.clone(), now));
+        let open = self.open.remove(&id).unwrap_or_else(|| {
+            self.begin_operation(time, id, self.environment.print(request), now)
+        });
         self.add(Effect::Completed(id));
         if let Some(operation) = self.operations.get(open.number) {
             operation.completed = Some(now);
             operation.reply = Some(self.environment.names.format(format_args!("{outcome}")));
             operation.is_ok = matches!(outcome, Outcome::Ok(_));
         }
-        let me = Some(Endpoint::Client(id.client));
+        if !self.trace_buffer.is_enabled() {
+            return;
+        }
+        let (me, request) = (Some(Endpoint::Client(id.client)), self.environment.print(request));
         let after = durations::length(time.since(open.since));
         let mut topic = LineTopic::Other;
         let (op, text, line_style) = match outcome {

@@ -53,6 +53,23 @@ impl TraceRecorder {
         self.update_delivery(id, |_| DeliveryStatus::Received(received));
     }
 
+    /// Identifies a message that has arrived without formatting it, if no line shows it and no other can be meant.
+    pub(super) fn take_without_text(
+        &mut self,
+        time: Time,
+        from: Endpoint,
+        to: Endpoint,
+    ) -> Option<PendingDelivery> {
+        if self.trace_buffer.is_enabled() || !self.has_all_sends() {
+            return None;
+        }
+        self.in_flight.take_only_due((from, to), time)
+    }
+
+    fn has_all_sends(&self) -> bool {
+        self.excerpt.from == Time::ZERO
+    }
+
     /// Records the delivery of a message from one of the endpoints in `from`.
     pub(super) fn received(
         &mut self,
@@ -62,7 +79,7 @@ impl TraceRecorder {
         sent: &OutgoingMessage,
     ) {
         self.trace_buffer.involve(sent.from);
-        let has_all_sends = self.excerpt.from == Time::ZERO;
+        let has_all_sends = self.has_all_sends();
         let arrives =
             |from: &Endpoint| self.in_flight.take_delivered((*from, to), time, has_all_sends, sent);
         if let Some(delivery) = from.iter().find_map(arrives) {
@@ -85,9 +102,9 @@ impl TraceRecorder {
         let flight = self.in_flight.take_undeliverable(from, to, time);
         // Only report that a message was postponed if the run has an adversarial scheduler. Without such a scheduler,
         // the delay is just ordinary queueing.
-        if self.environment.plan.network.scheduler.is_some()
-            || !matches!(why, NonDeliveryReason::PutOff { .. })
-        {
+        let is_shown = self.environment.plan.network.scheduler.is_some()
+            || !matches!(why, NonDeliveryReason::PutOff { .. });
+        if is_shown && self.trace_buffer.is_enabled() {
             let line =
                 self.not_delivered((from, to), flight.as_ref().map(|flight| &flight.sent), why);
             self.write_cause(time, Some(to), line);
