@@ -27,7 +27,6 @@ impl DecidedHistory {
     /// Completes the report of a violation with the consistency models that do hold.
     pub(super) fn with_weaker_models(self, args: &CheckArgs) -> CheckedHistory {
         let Self { mut report, settings, limits, .. } = self;
-        let limits = if settings.lists_anomalies { limits } else { limits.for_follow_up() };
         weaker::search(&mut report, &settings, args.files.len(), &|| limits.should_continue());
         report
     }

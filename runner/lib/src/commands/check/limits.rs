@@ -51,15 +51,6 @@ impl ResourceLimits {
         (!reader.is_cut_off).then_some(parsed)
     }
 
-    /// Returns tighter limits for the weaker models. Together, they are allowed five times as long as the verdict took,
-    /// or one second if that is longer.
-    pub(super) fn for_follow_up(self) -> Self {
-        let spent = self.spent();
-        let allowed = Duration::from_nanos(spent.as_nanos().saturating_mul(5));
-        let until = spent.saturating_add(allowed.max(Duration::from_secs(1)));
-        Self { budget: until.min(self.budget), ..self }
-    }
-
     /// Describes which limit was reached.
     pub(super) fn describe_exceeded(&self) -> String {
         if self.spent() < self.budget {
