@@ -63,15 +63,17 @@ set_opt_level() { # the profile, the level, and the packages
     for package in "${@:3}"; do levels+=(--config "profile.$1.package.$package.opt-level=$2"); done
 }
 
-# These large layers take little of the time of a sweep. A step that compiles them once more need not optimise them.
+# These large layers take little of the time of a sweep, so only the nightly release build optimises them.
 command_layers=(sim-histories sim-search sim-view sim-runner-lib minijinja)
 
 # The release build comes from the packages as they would be published, because that is what users install.
 release_target=$PWD/target/package/build
 sim=$release_target/release/sim
 step_release_build() {
+    local levels=()
+    is_nightly || set_opt_level release 0 "${command_layers[@]}"
     show .ci/packages || return
-    (cd target/package/crates/sim-runner && cargo build --release --bin sim --example peer --target-dir "$release_target")
+    (cd target/package/crates/sim-runner && cargo build --release "${levels[@]}" --bin sim --example peer --target-dir "$release_target")
 }
 
 # Makes sure that `$sim` is built, or else ends the step.

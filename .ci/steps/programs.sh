@@ -76,7 +76,6 @@ check_examples() { # the `sim` binary, and the runtime
 }
 
 step_programs() {
-    is_due "the WASI programs in Go and C" '^runner/(crates/programs/(examples|src/maelstrom/wasi)|tests/sabotage/store)' || return 0
     needs_release_build
     build_examples
     check_examples "$sim" interpreter
@@ -138,6 +137,18 @@ compare_with_ext4() {
     fi
 }
 
+# The tests of the commands on Linux programs. A whole run has every third, and those of the ledger and of stored files.
+commands_under_ptrace() {
+    local test=(cargo test --workspace --test cli --test scenarios -- --ignored) selected=(under_ptrace)
+    if ! is_nightly && ! is_named; then
+        echo "two thirds of the commands on Linux programs" >>"$scratch/deferred"
+        with_oldest_rust "${test[@]}" --list under_ptrace | sed -n 's/: test$//p' |
+            awk '/^(ledger|stored_files)::/ || NR % 3 == 0' >"$scratch/ptrace.sample"
+        mapfile -t selected <"$scratch/ptrace.sample"
+    fi
+    SIM=$sim with_oldest_rust "${test[@]}" --show-output "${selected[@]:?no test was selected}"
+}
+
 step_linux() {
     needs_release_build
     if ! runs_linux_programs; then
@@ -156,7 +167,7 @@ step_linux() {
     fi
     with_oldest_rust cargo test --workspace --test guests --test nodes -- --ignored "${left_out[@]}"
     sabotage_linux_program
-    SIM=$sim with_oldest_rust cargo test --workspace --test cli --test scenarios under_ptrace -- --ignored --show-output | tee "$scratch/ptrace.log"
+    commands_under_ptrace | tee "$scratch/ptrace.log"
     if grep -q '^SKIPPED' "$scratch/ptrace.log"; then
         # This is not a missing tool, so STRICT does not apply.
         grep '^SKIPPED' "$scratch/ptrace.log" >>"$scratch/inapplicable"
