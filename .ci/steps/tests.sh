@@ -108,10 +108,9 @@ step_tutorial() {
 
 # The starters and the examples of the latest release, unchanged. At night, also the crates that `sim new` writes today.
 step_starters() {
-    local tests=(stored_files::crates::)
-    ! is_named || tests+=(sabotage::)
+    local tests=(stored_files::crates:: sabotage::)
     if is_nightly; then
-        tests=(stored_files::crates:: sabotage:: own::)
+        tests+=(own::)
     else
         # Each of these compiles the simulator, or each starter of a workload, once more.
         tests+=(--skip tokio_service --skip hash_maps --skip each_workload)
