@@ -208,8 +208,11 @@ def test(executable: Path | None) -> Callable[[Runner, int], Cost]:
 
     def measure(runner: Runner, seeds: int) -> Cost:
         program = str(executable.resolve() if executable else build_test())
+        scenario = ROOT / "runner/examples/payments/scenarios/swarm.yaml"
+        (runner.folder / "scenarios").mkdir(exist_ok=True)
+        runner.write("scenarios/swarm.yaml", scenario.read_text())
         variables = {
-            "CARGO_MANIFEST_DIR": str(ROOT / "runner/examples/payments"),
+            "CARGO_MANIFEST_DIR": str(runner.folder),
             "SIM_SEEDS": str(seeds),
             "SIM_JOBS": "1",
         }
