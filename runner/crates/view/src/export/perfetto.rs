@@ -68,10 +68,22 @@ struct TraceEvent<'a> {
 #[derive(Serialize)]
 #[serde(untagged)]
 enum Arguments<'a> {
-    Name { name: &'a str },
-    Order { sort_index: usize },
-    Step { effects: Vec<String>, event: usize, what: &'a str },
-    Operation { blamed: bool, told: &'a str },
+    Name {
+        name: &'a str,
+    },
+    Order {
+        sort_index: usize,
+    },
+    Step {
+        effects: Vec<String>,
+        event: usize,
+        what: &'a str,
+    },
+    Operation {
+        blamed: bool,
+        #[serde(rename = "told")]
+        reply: &'a str,
+    },
 }
 
 impl<'a> TraceEvent<'a> {
@@ -247,7 +259,7 @@ fn operations(run: &RunTrace, events: &mut EventWriter<'_, '_>) {
         let (begun, ended) = (run.event(operation.invoked).time, operation.completed);
         let ended = ended.map_or_else(|| run.end(), |id| run.event(id).time);
         let reply = operation.reply.as_deref().unwrap_or("no reply yet");
-        let args = Some(Arguments::Operation { blamed: operation.is_blamed, told: reply });
+        let args = Some(Arguments::Operation { blamed: operation.is_blamed, reply });
         let name = format!("{} {}", operation.id, operation.request);
         let track = (process(run, Some(Endpoint::Client(operation.id.client))), OPERATIONS);
         let slice = TraceEvent::new(("X", "operation"), &name, track, begun);
