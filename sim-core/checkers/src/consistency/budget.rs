@@ -26,8 +26,8 @@ impl<'a> WorkBudget<'a> {
         Self { left: u64::MAX, ..self }
     }
 
-    /// Polls the callback. Building a graph or preparing a search spends no steps, but takes long on a large history, so
-    /// each such phase begins with this.
+    /// Returns whether the caller has cancelled the check. Building a graph and preparing a search are slow on a large
+    /// history, but do not count as steps, so each of those phases calls this first.
     pub(super) fn is_cancelled(self) -> bool {
         !(self.should_continue)()
     }

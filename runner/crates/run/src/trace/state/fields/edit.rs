@@ -98,7 +98,8 @@ impl<'a> Place<'a> {
     }
 }
 
-/// Whether a value with these fields is certain to remain too long for one line, which has all their names and values.
+/// Returns whether the value is certainly still too long to show on one line. That line would contain the names and
+/// values of all these fields.
 fn is_long(fields: &[Field], edits: &[Edit<'_>]) -> bool {
     let mut length = 0;
     fields.iter().zip(edits).any(|(field, edit)| {
